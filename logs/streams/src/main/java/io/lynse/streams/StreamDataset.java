@@ -98,7 +98,11 @@ public final class StreamDataset implements Dataset, EventSource {
         table =
                 new StreamTable(
                         directory, resources.cache, commit == null ? null : commit.manifest());
-        output = new SegmentOutput(directory, settings.compression());
+        output =
+                new SegmentOutput(
+                        directory,
+                        settings.compression(),
+                        () -> table.usesLogLayout() ? settings.flushBytes() : 0);
         merger =
                 new StreamMerger(
                         table,

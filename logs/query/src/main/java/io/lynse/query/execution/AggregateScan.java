@@ -12,6 +12,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.SegmentKey;
 import io.lynse.query.transform.EventSelection;
+import io.lynse.query.transform.LabelPruning;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class AggregateScan {
 
     private final Aggregation aggregation;
     private final EventSelection selection;
+    private final LabelPruning labels;
     private final @Nullable CountingQuery countingQuery;
     private final EventRange range;
     private final SegmentCounts counts;
@@ -50,6 +52,7 @@ final class AggregateScan {
             QueryBudget budget) {
         aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
         selection = plan.selection();
+        labels = selection.newLabelPruning();
         countingQuery = CountingQuery.of(scope, aggregation);
         this.range = range;
         this.counts = counts;
@@ -166,6 +169,7 @@ final class AggregateScan {
 
     private void addChunk(StreamChunk source, ChunkAggregator aggregator) {
         EventChunk chunk = source.chunk();
+        if (labels.rulesOut(source.stream(), chunk)) return;
         if (range.contains(chunk)
                 && (selection.rulesOut(chunk) || aggregator.tryAddUnread(source.stream(), chunk))) {
             scanned.addAndGet(chunk.size());

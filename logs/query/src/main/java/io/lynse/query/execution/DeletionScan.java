@@ -141,12 +141,17 @@ final class DeletionScan {
     private long scan(String stream, EventRange range) {
         List<StreamChunk> chunks = range.chunks(snapshot, stream::equals);
         chunks.sort(Comparator.comparingLong(each -> each.chunk().firstSequence()));
-        for (int from = 0; from < chunks.size(); from += STEP_CHUNKS) {
-            List<StreamChunk> step =
-                    chunks.subList(from, Math.min(chunks.size(), from + STEP_CHUNKS));
-            threads.<StreamChunk>forEach(step, budget, () -> source -> read(source, range));
+        long last = 0;
+        for (int from = 0, to = 0; from < chunks.size(); from = to) {
+            // The next page resumes after a sequence number, so a step includes all overlapping
+            // chunks.
+            while (to < chunks.size()
+                    && (to < from + STEP_CHUNKS || chunks.get(to).chunk().firstSequence() <= last))
+                last = Math.max(last, chunks.get(to++).chunk().lastSequence());
+            threads.<StreamChunk>forEach(
+                    chunks.subList(from, to), budget, () -> source -> read(source, range));
             if (!request.dryRun() && (found.size() >= PAGE_CHUNKS || matches >= PAGE_EVENTS))
-                return step.getLast().chunk().lastSequence();
+                return last;
         }
         return range.lastSequence();
     }

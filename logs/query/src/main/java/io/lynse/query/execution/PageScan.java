@@ -10,6 +10,7 @@ import io.lynse.query.plan.ShardStep;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.transform.EventSelection;
+import io.lynse.query.transform.LabelPruning;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class PageScan {
     private static final int BATCH_ROWS = 256;
 
     private final EventSelection selection;
+    private final LabelPruning labels;
     private final ShardStep.Scan scan;
     private final RowOrder order;
     private final EventRange range;
@@ -54,6 +56,7 @@ final class PageScan {
             long countMax,
             QueryBudget budget) {
         this.selection = plan.selection();
+        labels = selection.newLabelPruning();
         this.scan = (ShardStep.Scan) plan.shardStep();
         this.order = scan.order();
         this.range = range;
@@ -120,6 +123,7 @@ final class PageScan {
             if (counts) matches.addAndGet(chunk.size());
             return;
         }
+        if (labels.rulesOut(source.stream(), chunk)) return;
         if (range.contains(chunk) && selection.rulesOut(chunk)) {
             if (after == null) scanned.addAndGet(chunk.size());
             return;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A few thousand events of one stream, in the order of their sequence numbers. The chunk itself is
  * a small, immutable description, and only {@link #open} and {@link #lacks} read data. The ranges
- * of its times and sequence numbers can include deleted events.
+ * of its times and sequence numbers can include deleted events, and the events of other chunks.
  */
 public interface EventChunk {
     /** Returns the number of events, which is at least 1. */
@@ -68,4 +68,17 @@ public interface EventChunk {
     default @Nullable SummarizedSegment segment() {
         return null;
     }
+
+    /**
+     * Reads the label table of this chunk's segment, or returns null if it has none. The table has
+     * one event for each label set of a chunk. That event has only the pushed labels, and its time
+     * is the chunk's {@link #firstSequence}. The events of one chunk are adjacent. A chunk is
+     * listed with all its sets, or not at all.
+     */
+    default @Nullable EventChunk labelTable() {
+        return null;
+    }
+
+    /** Reports that the label table has excluded this chunk, which discourages prefetching. */
+    default void onSkipped() {}
 }

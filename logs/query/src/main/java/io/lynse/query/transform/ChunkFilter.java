@@ -105,6 +105,13 @@ public final class ChunkFilter {
         }
     }
 
+    private record OnLabels(Step matcher) implements Step {
+        @Override
+        public void retain(String stream, ChunkReader reader, BitSet rows) {
+            matcher.retain(stream, reader, rows);
+        }
+    }
+
     private static final Step KEEP_ALL = (_, _, _) -> {};
 
     private final Step root;
@@ -155,6 +162,15 @@ public final class ChunkFilter {
                             new RequiredText(needles.getFirst().getBytes(US_ASCII), List.of()),
                             search);
         return new ChunkFilter(search);
+    }
+
+    /** Returns a filter that decides a pushed event by its stream and its labels alone. */
+    public static ChunkFilter ofLabels(Step matcher) {
+        return new ChunkFilter(new OnLabels(matcher));
+    }
+
+    boolean readsOnlyLabels() {
+        return root instanceof OnLabels;
     }
 
     public static ChunkFilter ofRows(Predicate<Row> test) {

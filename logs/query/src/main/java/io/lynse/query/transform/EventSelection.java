@@ -70,6 +70,10 @@ public final class EventSelection {
                 || (requiredText != null && chunk.isKnownToLack(requiredText));
     }
 
+    public LabelPruning newLabelPruning() {
+        return new LabelPruning(filters.stream().filter(ChunkFilter::readsOnlyLabels).toList());
+    }
+
     /** Returns whether no command can drop a row. */
     public boolean keepsAll() {
         return filters.isEmpty() && !transformsDropRows;

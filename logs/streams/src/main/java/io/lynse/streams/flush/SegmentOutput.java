@@ -10,8 +10,10 @@ import io.lynse.streams.segment.SegmentFile;
 import io.lynse.streams.segment.SegmentFileWriter;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /** Writes the durable segment files of one replica. Thread-safe. */
 public final class SegmentOutput {
@@ -21,8 +23,15 @@ public final class SegmentOutput {
 
     private final StreamDirectory directory;
     private final Compression compression;
+    private final LongSupplier windowBytes;
 
-    public SegmentOutput(StreamDirectory directory, Compression compression) {
+    /**
+     * @param windowBytes supplies the argument of {@link SegmentFileWriter#create(Path,
+     *     Compression, long)}
+     */
+    public SegmentOutput(
+            StreamDirectory directory, Compression compression, LongSupplier windowBytes) {
+        this.windowBytes = windowBytes;
         this.directory = directory;
         this.compression = compression;
     }
@@ -43,7 +52,8 @@ public final class SegmentOutput {
         String name = StreamManifest.ListedSegment.fileName(id);
         directory.retain(name);
         try (SegmentFileWriter writer =
-                SegmentFileWriter.create(directory.resolve(name), compression)) {
+                SegmentFileWriter.create(
+                        directory.resolve(name), compression, windowBytes.getAsLong())) {
             content.writeTo(writer);
             SegmentDescription description = writer.finish();
             directory.syncFile(name);

@@ -28,7 +28,7 @@ import java.util.Set;
  * little-endian, and {@code crc} is the CRC32C of the header. Thread-safe.
  *
  * <pre>
- * file   = header { copy }                       one copy for each chunk
+ * file   = header { copy } [ labels ]            one copy for each chunk
  * header = identity:i64 hasEscapes:u8 tail { copyBytes:u32 escapes:u32 } crc:u32
  * copy   = directory { part }
  * </pre>
@@ -84,7 +84,7 @@ final class IndexFile {
 
     /** Returns the length of the file that {@link #write} produces. Reads the directories. */
     static long length(SegmentObject object, SegmentIndex index, SegmentInput segment) {
-        long bytes = headerBytes(object.description());
+        long bytes = (long) headerBytes(object.description()) + index.labels().bytes();
         for (int chunk = 0; chunk < index.chunkCount(); chunk++) {
             ChunkLayout layout = index.layout(chunk, segment);
             bytes += index.directory(chunk).bytes() + copiedBytes(layout, layout.parts().size());
@@ -131,6 +131,9 @@ final class IndexFile {
             header.putInt(Math.toIntExact(out.position() - start));
             header.putInt(findsEscapes ? toBits(index.findEscapes(chunk, segment)) : 0);
         }
+        if (index.labels().bytes() > 0)
+            SegmentDownloads.write(
+                    out, ByteBuffer.wrap(ChunkLayout.readFrame(segment, index.labels())));
         header.putInt(Checksums.crc32c(header.array(), 0, header.position()));
         SegmentDownloads.write(out.position(0), header.flip());
     }
@@ -186,6 +189,10 @@ final class IndexFile {
 
     boolean hasEscapes() {
         return hasEscapes;
+    }
+
+    void readLabels(byte[] into) throws IOException {
+        readVerified(input, positions[positions.length - 1], into, into.length);
     }
 
     void readDirectory(int chunk, byte[] into, int length) throws IOException {

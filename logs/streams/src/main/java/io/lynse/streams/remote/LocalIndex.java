@@ -246,6 +246,7 @@ final class LocalIndex {
                 for (ChunkPart part : index.layout(chunk, input).parts())
                     if (part.indexed()) parts.add(part.range());
             }
+            if (index.labels().bytes() > 0) parts.add(index.labels());
             if (!ranges.fetch(parts, REBUILD_GAP_BYTES_MAX, () -> false)) return false;
             boolean written = write(index, input, /* findsEscapes= */ false);
             if (written) cache.indexRebuilds.increment();

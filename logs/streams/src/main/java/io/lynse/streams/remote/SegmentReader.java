@@ -16,6 +16,7 @@ import io.lynse.streams.segment.SegmentInput;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -131,9 +132,54 @@ final class SegmentReader implements SegmentIndex.ChunkLocator {
         return rebuilt;
     }
 
-    private synchronized RangedChunk visit(int chunk, IndexFile local) {
+    @Override
+    public ChunkBytes locateLabels() {
+        return retrying(this::locateLabelsOnce);
+    }
+
+    private ChunkBytes locateLabelsOnce() {
+        ChunkBytes copy = remote.copy.pinIfPresent();
+        if (copy != null) return copy;
+        ByteRange range = index.labels();
+        var table = new byte[range.bytes()];
+        boolean isRead =
+                readLocalLabels(table)
+                        || readCached(range, table)
+                        || (fetch(List.of(range)) && readCached(range, table));
+        if (!isRead) return readUncached(range);
+        var input =
+                new HeapSegmentInput(
+                        remote.location(),
+                        remote.object().description().bytes(),
+                        range.offset(),
+                        table);
+        return new UncachedBytes(input, remote, () -> {});
+    }
+
+    private boolean readLocalLabels(byte[] into) {
+        IndexFile local = remote.localIndex.open(index);
+        if (local == null) return false;
+        try {
+            local.readLabels(into);
+            return true;
+        } catch (IOException | CorruptSegmentException failure) {
+            remote.localIndex.discard(local, failure);
+            return false;
+        }
+    }
+
+    @Override
+    public void onSkipped(int chunk) {
+        countVisit(chunk);
+    }
+
+    private synchronized void countVisit(int chunk) {
         if (!visitedChunks.get(chunk)) pattern.onChunkVisited();
         visitedChunks.set(chunk);
+    }
+
+    private RangedChunk visit(int chunk, IndexFile local) {
+        countVisit(chunk);
         return new RangedChunk(this, chunk, local, /* partly= */ false);
     }
 

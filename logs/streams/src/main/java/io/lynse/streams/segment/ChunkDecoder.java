@@ -64,8 +64,10 @@ final class ChunkDecoder {
                             directory.sequencesBytes());
             var read = new long[size];
             int row = 0;
-            for (int runs = in.readVarint(); runs > 0; runs--) {
-                long sequence = in.readVarlong();
+            int first = in.readVarint();
+            boolean relative = first == 0;
+            for (int runs = relative ? in.readVarint() : first; runs > 0; runs--) {
+                long sequence = in.readVarlong() + (relative && row > 0 ? read[row - 1] : 0);
                 for (int length = in.readVarint(); length > 0; length--) read[row++] = sequence++;
             }
             sequences = read;

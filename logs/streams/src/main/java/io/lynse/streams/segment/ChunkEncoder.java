@@ -84,6 +84,10 @@ final class ChunkEncoder {
         return next;
     }
 
+    long inputBytes() {
+        return inputBytes;
+    }
+
     boolean isEmpty() {
         return count == 0;
     }
@@ -125,17 +129,17 @@ final class ChunkEncoder {
      * the event before them, which must have been added last. The result is that of {@link #add},
      * but one column is filled at a time, which makes the branches predictable.
      *
+     * @param to the exclusive limit of the index
      * @param run scratch space
      * @return the index of the first event that was not added
      */
-    int addRepeats(EventBatch batch, int from, EventRun run) {
+    int addRepeats(EventBatch batch, int from, int to, EventRun run) {
         TemplateMatcher matcher = recentTemplate;
-        if (matcher == null || from == batch.count() || !run.startAfter(batch, from - 1))
-            return from;
+        if (matcher == null || from == to || !run.startAfter(batch, from - 1)) return from;
         int next = from;
         int events;
         do {
-            events = addLines(batch, next, run, matcher);
+            events = addLines(batch, next, to, run, matcher);
             for (int field = 0; events > 0 && field < run.fieldCount(); field++)
                 eventColumns[field].addRun(run, field, events);
             next += events;
@@ -144,8 +148,9 @@ final class ChunkEncoder {
     }
 
     /** Reads one run, and adds its events without their fields. Returns their number. */
-    private int addLines(EventBatch batch, int from, EventRun run, TemplateMatcher matcher) {
-        int eventsMax = Math.min(EventRun.EVENTS_MAX, batch.count() - from);
+    private int addLines(
+            EventBatch batch, int from, int to, EventRun run, TemplateMatcher matcher) {
+        int eventsMax = Math.min(EventRun.EVENTS_MAX, to - from);
         for (int row = 0; row < eventsMax; row++) {
             long sequence = sequences[count - 1] + 1;
             if (!accepts(sequence)
@@ -213,9 +218,16 @@ final class ChunkEncoder {
 
     /** Replaces the content of {@code out} with the chunk, which must not be empty. */
     ChunkEntry encode(FrameWriter frames, ByteSink out) {
+        return encode(frames, out, false);
+    }
+
+    /**
+     * @param relativeSequences whether to use the shorter form of segment version 2
+     */
+    ChunkEntry encode(FrameWriter frames, ByteSink out, boolean relativeSequences) {
         out.truncate(0);
         int timesBytes = frames.write(encodeTimes(), out);
-        int sequencesBytes = frames.write(encodeSequences(), out);
+        int sequencesBytes = frames.write(encodeSequences(relativeSequences), out);
         ColumnInfo templateInfo = templates.writeTemplates(out, content, frames);
         var fields = new ArrayList<ColumnInfo>();
         var fieldHashes = new long[count];
@@ -271,7 +283,7 @@ final class ChunkEncoder {
         return out;
     }
 
-    private ByteSink encodeSequences() {
+    private ByteSink encodeSequences(boolean relative) {
         var runs = new ByteSink();
         int runCount = 0;
         int start = 0;
@@ -279,12 +291,13 @@ final class ChunkEncoder {
         boolean consecutive = sequences[count - 1] - sequences[0] == count - 1;
         for (int row = consecutive ? count : 1; row <= count; row++) {
             if (row < count && sequences[row] == sequences[row - 1] + 1) continue;
-            runs.writeVarint(sequences[start]);
+            runs.writeVarint(sequences[start] - (relative && start > 0 ? sequences[start - 1] : 0));
             runs.writeVarint(row - start);
             runCount++;
             start = row;
         }
         var out = new ByteSink();
+        if (relative) out.writeVarint(0);
         out.writeVarint(runCount);
         out.write(runs.array(), 0, runs.size());
         return out;

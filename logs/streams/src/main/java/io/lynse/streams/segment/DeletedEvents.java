@@ -1,8 +1,11 @@
 package io.lynse.streams.segment;
 
 import io.lynse.model.cluster.Lsn;
+import io.lynse.query.source.EventChunk;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The events of one block that one entry has deleted, and that are still stored. No event is in two
@@ -23,5 +26,24 @@ public record DeletedEvents(Lsn lsn, SequenceSet sequences, long rawBytes, long 
             if (each.sequences.contains(sequence)) return true;
         }
         return false;
+    }
+
+    /**
+     * Returns how many of the events are in a chunk. If its sequence numbers have gaps, which other
+     * chunks can fill, this reads them.
+     */
+    static long count(List<DeletedEvents> deleted, EventChunk chunk, Supplier<long[]> sequences) {
+        long inRange = count(deleted, chunk.firstSequence(), chunk.lastSequence());
+        if (inRange == 0 || chunk.lastSequence() - chunk.firstSequence() < chunk.size())
+            return inRange;
+        List<DeletedEvents> near =
+                deleted.stream()
+                        .filter(
+                                each ->
+                                        each.sequences.count(
+                                                        chunk.firstSequence(), chunk.lastSequence())
+                                                > 0)
+                        .toList();
+        return Arrays.stream(sequences.get()).filter(each -> contains(near, each)).count();
     }
 }

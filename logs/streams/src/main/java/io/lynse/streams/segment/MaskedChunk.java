@@ -9,6 +9,7 @@ import io.lynse.query.source.EventChunk;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A chunk without its deleted events, for the time until its segment is rewritten. Opening it
@@ -25,12 +26,18 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
         if (deleted.isEmpty()) return chunks;
         var masked = new ArrayList<EventChunk>();
         for (EventChunk chunk : chunks) {
-            long count = DeletedEvents.count(deleted, chunk.firstSequence(), chunk.lastSequence());
+            long count = DeletedEvents.count(deleted, chunk, () -> sequences(chunk));
             if (count == 0) masked.add(chunk);
             else if (count < chunk.size())
                 masked.add(new MaskedChunk(chunk, deleted, chunk.size() - (int) count));
         }
         return masked;
+    }
+
+    private static long[] sequences(EventChunk chunk) {
+        try (ChunkReader reader = chunk.openPartly()) {
+            return IntStream.range(0, chunk.size()).mapToLong(reader::sequence).toArray();
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.lynse.query.source.SegmentKey;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -128,5 +129,10 @@ record SegmentChunk(
 
     ChunkReader open(Runnable onClose) {
         return new AnsiFreeChunkReader(new SegmentChunkReader(this, onClose), size());
+    }
+
+    @Override
+    public @Nullable EventChunk labelTable() {
+        return file.readForQuery(() -> Optional.ofNullable(file.labelTable())).orElse(null);
     }
 }

@@ -30,6 +30,7 @@ public final class SegmentFile implements AutoCloseable {
 
     private final SegmentInput input;
     private final SegmentKey key;
+    private final EscapeMarker.Cache labelEscapes = new EscapeMarker.Cache();
     private final SegmentDescription description;
     private final Consumer<CorruptSegmentException> corruptionListener;
     private volatile @Nullable List<SegmentChunk> chunks;
@@ -179,6 +180,13 @@ public final class SegmentFile implements AutoCloseable {
 
     SegmentKey key() {
         return key;
+    }
+
+    @Nullable SegmentChunk labelTable() {
+        ByteRange range =
+                SegmentFormat.labelTable(
+                        index().stream().map(SegmentChunk::entry).toList(), description.bytes());
+        return range.bytes() == 0 ? null : LabelTable.read(input, range, labelEscapes);
     }
 
     FrameReader newFrameReader() {

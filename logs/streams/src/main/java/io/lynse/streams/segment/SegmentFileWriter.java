@@ -1,8 +1,10 @@
 package io.lynse.streams.segment;
 
 import io.lynse.events.model.EventBatch;
+import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.EventRun;
 import io.lynse.events.model.LogEvent;
+import io.lynse.streams.segment.LabelSets.LabelSet;
 import io.lynse.streams.segment.codec.ByteSink;
 
 import java.io.IOException;
@@ -12,16 +14,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.zip.CRC32;
 
 /**
- * Writes one segment file, and holds at most one chunk in memory. Events should arrive in the order
- * of their sequence numbers, because a lower number starts another chunk. After an exception, only
- * {@link #close} may be called. Not thread-safe.
+ * Writes one segment file. Without clustering, it holds at most one chunk in memory, and events
+ * should arrive in the order of their sequence numbers, because a lower number starts another
+ * chunk. After an exception, only {@link #close} may be called. Not thread-safe.
  */
 public final class SegmentFileWriter implements AutoCloseable {
+    /** The chunks of a segment with less than this part of a window are worth clustering again. */
+    private static final int RECLUSTERED_DIVISOR = 8;
+
     private final Path path;
+    private final long windowBytes;
+    private final LabelTable labels = new LabelTable();
+    private final Set<LabelSet> pendingLabels = new HashSet<>();
     private final FileChannel channel;
     private final FrameWriter frames;
     private final CRC32 crc = new CRC32();
@@ -30,10 +42,14 @@ public final class SegmentFileWriter implements AutoCloseable {
     private final LogEvent event = new LogEvent();
     private final EventRun run = new EventRun();
     private ChunkEncoder pending = new ChunkEncoder();
+    private EventClusters window = new EventClusters();
+    private long decodedBytes;
     private long length;
     private boolean finished;
 
-    private SegmentFileWriter(Path path, Compression compression) throws IOException {
+    private SegmentFileWriter(Path path, Compression compression, long windowBytes)
+            throws IOException {
+        this.windowBytes = windowBytes;
         this.path = path;
         frames = new FrameWriter(compression);
         channel =
@@ -46,9 +62,20 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     /** Creates the file, or truncates it if it exists. */
     public static SegmentFileWriter create(Path path, Compression compression) throws IOException {
-        var writer = new SegmentFileWriter(path, compression);
+        return create(path, compression, 0);
+    }
+
+    /**
+     * Creates a file whose events are {@linkplain EventClusters clustered}.
+     *
+     * @param windowBytes the heap for decoded events that wait to be clustered. With 0, the file
+     *     has version 1, and is not clustered.
+     */
+    public static SegmentFileWriter create(Path path, Compression compression, long windowBytes)
+            throws IOException {
+        var writer = new SegmentFileWriter(path, compression, windowBytes);
         try {
-            writer.write(SegmentFormat.header());
+            writer.write(SegmentFormat.header(writer.clusters()));
         } catch (IOException | RuntimeException failure) {
             try (writer) {
                 throw failure;
@@ -59,16 +86,42 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     /** Adds the events of a batch, which have consecutive sequence numbers. */
     public void add(long firstSequence, EventBatch batch) throws IOException {
-        for (int index = 0; index < batch.count(); ) {
-            batch.reader(index).next(event);
-            addEvent(firstSequence + index, event);
-            index = pending.addRepeats(batch, index + 1, run);
+        if (clusters()) add(batch, index -> firstSequence + index);
+        else addRun(new EventClusters.Run(batch, 0, batch.count(), firstSequence, LabelSet.NONE));
+    }
+
+    private boolean clusters() {
+        return windowBytes > 0;
+    }
+
+    private void add(EventBatch batch, IntToLongFunction sequences) throws IOException {
+        window.add(batch, sequences);
+        if (window.isFull() || decodedBytes >= windowBytes) writeWindow();
+    }
+
+    private void writeWindow() throws IOException {
+        for (List<EventClusters.Run> chunk : window.chunks()) {
+            for (EventClusters.Run each : chunk) addRun(each);
+            writePendingChunk();
+        }
+        writePendingChunk();
+        window = new EventClusters();
+        decodedBytes = 0;
+    }
+
+    private void addRun(EventClusters.Run events) throws IOException {
+        for (int index = events.from(); index < events.to(); ) {
+            events.batch().reader(index).next(event);
+            addEvent(events.firstSequence() + index - events.from(), event);
+            if (index == events.from() || pendingLabels.isEmpty())
+                pendingLabels.add(events.labels());
+            index = pending.addRepeats(events.batch(), index + 1, events.to(), run);
         }
     }
 
     /**
-     * Adds all events of a segment. A chunk that is at least half full is copied without decoding,
-     * and keeps its compression. Consecutive smaller chunks are combined.
+     * Adds all events of a segment. A chunk that is well clustered or half full is copied without
+     * decoding, and keeps its compression. Consecutive smaller chunks are combined.
      *
      * @throws CorruptSegmentException if the source is corrupt
      */
@@ -81,24 +134,46 @@ public final class SegmentFileWriter implements AutoCloseable {
      * again.
      */
     public void addAll(SegmentFile source, List<DeletedEvents> deleted) throws IOException {
-        source.readForMaintenance(
-                () -> {
-                    for (SegmentChunk chunk : source.index()) {
-                        long count =
-                                DeletedEvents.count(
-                                        deleted, chunk.firstSequence(), chunk.lastSequence());
-                        if (count == 0 && !ChunkEncoder.isSmall(chunk.entry())) {
-                            copy(chunk);
-                        } else if (count < chunk.size()) {
-                            new ChunkDecoder(chunk)
-                                    .forEachEvent(
-                                            (sequence, next) -> {
-                                                if (!DeletedEvents.contains(deleted, sequence))
-                                                    addEvent(sequence, next);
-                                            });
-                        }
-                    }
-                });
+        source.readForMaintenance(() -> addChunks(source, deleted));
+    }
+
+    private void addChunks(SegmentFile source, List<DeletedEvents> deleted) throws IOException {
+        Map<Long, List<LabelSet>> listed = LabelTable.setsByChunk(source.labelTable());
+        boolean isLarge =
+                source.description().rawBytes() >= windowBytes / RECLUSTERED_DIVISOR
+                        || source.description().events()
+                                >= EventClusters.EVENTS_MAX / RECLUSTERED_DIVISOR;
+        for (SegmentChunk chunk : source.index()) {
+            long count =
+                    DeletedEvents.count(deleted, chunk, () -> new ChunkDecoder(chunk).sequences());
+            List<LabelSet> sets = listed.getOrDefault(chunk.firstSequence(), List.of());
+            if (count == 0 && (sets.isEmpty() ? !ChunkEncoder.isSmall(chunk.entry()) : isLarge)) {
+                copy(chunk);
+                labels.add(chunk.entry(), sets);
+            } else if (count < chunk.size()) {
+                addDecoded(chunk, deleted);
+            }
+        }
+    }
+
+    private void addDecoded(SegmentChunk chunk, List<DeletedEvents> deleted) throws IOException {
+        var kept = new EventBatchWriter();
+        var sequences = new long[chunk.size()];
+        new ChunkDecoder(chunk)
+                .forEachEvent(
+                        (sequence, next) -> {
+                            if (DeletedEvents.contains(deleted, sequence)) return;
+                            if (clusters()) {
+                                sequences[kept.count()] = sequence;
+                                kept.add(next);
+                            } else {
+                                addEvent(sequence, next);
+                            }
+                        });
+        if (!clusters()) return;
+        EventBatch batch = EventBatch.parse(kept.toBytes());
+        decodedBytes += batch.encodedBytes();
+        add(batch, index -> sequences[index]);
     }
 
     private void addEvent(long sequence, LogEvent next) throws IOException {
@@ -107,7 +182,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     }
 
     private void copy(SegmentChunk chunk) throws IOException {
-        writePendingChunk();
+        writeWindow();
         ChunkEntry entry = chunk.entry();
         write(
                 chunk.file()
@@ -119,7 +194,9 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     private void writePendingChunk() throws IOException {
         if (pending.isEmpty()) return;
-        entries.add(pending.encode(frames, encoded));
+        entries.add(pending.encode(frames, encoded, clusters()));
+        labels.add(entries.getLast(), pendingLabels);
+        pendingLabels.clear();
         write(encoded);
         pending = pending.next();
     }
@@ -142,7 +219,10 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     /** Completes and closes the file, without an fsync. */
     public SegmentDescription finish() throws IOException {
-        writePendingChunk();
+        writeWindow();
+        // The columns of a single small chunk are as fast to test as a table.
+        if (entries.size() > 1 || !entries.stream().allMatch(ChunkEncoder::isSmall))
+            write(labels.encode());
         write(SegmentFormat.indexAndFooter(entries));
         channel.close();
         finished = true;

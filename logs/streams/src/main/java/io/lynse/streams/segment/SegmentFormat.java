@@ -14,8 +14,9 @@ import java.util.List;
  * of the preceding bytes of its line.
  *
  * <pre>
- * file   = header { chunk } index footer
+ * file   = header { chunk } [ labels ] index footer
  * header = "LYNSESEG" version:u32 crc
+ * labels = frame( entry chunk )                  from version 2; see LabelTable
  * index  = frame( chunkCount { entry } )
  * entry  = bytes directoryBytes crc32c:u32 events rawBytes inputBytes
  *          minTime:i64 maxTime:i64 firstSequence lastSequence eventHash:i64
@@ -33,14 +34,15 @@ final class SegmentFormat {
     private static final int FOOTER_BYTES = 8;
     private static final int INDEX_BYTES_MIN = 6;
     private static final int VERSION = 1;
+    private static final int CLUSTERED_VERSION = 2;
     private static final byte[] MAGIC = "LYNSESEG".getBytes(StandardCharsets.US_ASCII);
 
     private SegmentFormat() {}
 
-    static ByteSink header() {
+    static ByteSink header(boolean clustered) {
         var out = new ByteSink();
         out.write(MAGIC, 0, MAGIC.length);
-        out.writeInt(VERSION);
+        out.writeInt(clustered ? CLUSTERED_VERSION : VERSION);
         FrameWriter.appendChecksum(out, 0);
         return out;
     }
@@ -69,14 +71,14 @@ final class SegmentFormat {
         if (header.readLong() != new ByteCursor(MAGIC, 0).readLong())
             throw frames.corrupt("wrong magic number");
         int version = header.readInt();
-        if (version != VERSION)
+        if (version != VERSION && version != CLUSTERED_VERSION)
             throw new IOException(
                     "segment file "
                             + input.name()
                             + " has format version "
                             + version
-                            + ", but this release reads only version "
-                            + VERSION
+                            + ", but this release reads only versions up to "
+                            + CLUSTERED_VERSION
                             + ". Upgrade Lynse.");
         return readEntries(input);
     }
@@ -93,8 +95,16 @@ final class SegmentFormat {
         ByteCursor in = frames.read(indexOffset, indexBytes);
         var entries = new ArrayList<ChunkEntry>();
         for (int count = in.readVarint(); count > 0; count--) entries.add(ChunkEntry.readFrom(in));
-        if (HEADER_BYTES + entries.stream().mapToLong(ChunkEntry::bytes).sum() != indexOffset)
-            throw frames.corrupt("the chunks do not end at the index");
+        if (HEADER_BYTES + entries.stream().mapToLong(ChunkEntry::bytes).sum() > indexOffset)
+            throw frames.corrupt("the chunks overlap the index");
         return entries;
+    }
+
+    /** Returns the range of the label table, which is empty if the segment has none. */
+    static ByteRange labelTable(List<ChunkEntry> entries, long fileBytes) {
+        long offset = HEADER_BYTES;
+        for (ChunkEntry entry : entries) offset += entry.bytes();
+        return new ByteRange(
+                offset, Math.toIntExact(fileBytes - indexAndFooter(entries).size() - offset));
     }
 }

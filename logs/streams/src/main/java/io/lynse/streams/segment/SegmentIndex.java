@@ -54,6 +54,11 @@ public final class SegmentIndex {
          */
         @Nullable ChunkBytes locateFilter(int chunk, Predicate<ChunkLayout> isSelective);
 
+        /** Locates the segment's label table. */
+        ChunkBytes locateLabels();
+
+        void onSkipped(int chunk);
+
         SummarizedSegment segment();
     }
 
@@ -61,6 +66,8 @@ public final class SegmentIndex {
     private final List<ChunkEntry> entries;
     private final long[] offsets;
     private final long firstCacheKey;
+    private final ByteRange labels;
+    private final EscapeMarker.Cache labelEscapes = new EscapeMarker.Cache();
     private final SegmentKey key;
     private final List<EscapeMarker.Cache> escapes;
 
@@ -73,6 +80,7 @@ public final class SegmentIndex {
             offsets[chunk] = offset;
             offset += entries.get(chunk).bytes();
         }
+        labels = SegmentFormat.labelTable(entries, description.bytes());
         firstCacheKey = DirectoryCache.newKeys(entries.size());
         key = new SegmentKey(entries.size());
         escapes = entries.stream().map(_ -> new EscapeMarker.Cache()).toList();
@@ -114,6 +122,11 @@ public final class SegmentIndex {
 
     public int chunkCount() {
         return offsets.length;
+    }
+
+    /** Returns the range of the label table, which is empty if there is none. */
+    public ByteRange labels() {
+        return labels;
     }
 
     public ByteRange range(int chunk) {
@@ -247,6 +260,26 @@ public final class SegmentIndex {
         @Override
         public SummarizedSegment segment() {
             return locator.segment();
+        }
+
+        @Override
+        public @Nullable EventChunk labelTable() {
+            if (labels.bytes() == 0) return null;
+            ChunkBytes bytes = locator.locateLabels();
+            try {
+                return LabelTable.read(bytes.input(), labels, labelEscapes);
+            } catch (CorruptSegmentException corruption) {
+                throw bytes.onCorruption(corruption);
+            } catch (UncheckedIOException unreadable) {
+                return null; // The chunks are read instead, and report a lasting failure.
+            } finally {
+                bytes.release();
+            }
+        }
+
+        @Override
+        public void onSkipped() {
+            locator.onSkipped(chunk);
         }
 
         void forEachEvent(ChunkEvents.Visitor visitor) {

@@ -114,7 +114,7 @@ class ChunkEncoderPropertyIT {
         }
         var file = new ByteArrayOutputStream();
         var entries = new ArrayList<ChunkEntry>();
-        append(SegmentFormat.header(), file);
+        append(SegmentFormat.header(false), file);
         for (ChunkEncoder chunk : chunks) {
             var encoded = new ByteSink();
             entries.add(chunk.encode(new FrameWriter(Compression.LZ4), encoded));

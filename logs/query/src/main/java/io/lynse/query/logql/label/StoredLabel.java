@@ -6,8 +6,6 @@ import io.lynse.query.aggregate.DerivedKey;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
-import io.lynse.query.source.ChunkCache;
-import io.lynse.query.source.ChunkKey;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.transform.ChunkFilter;
@@ -16,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A label of the events as they are stored. Filters and group keys read it by column, and convert
@@ -38,11 +36,6 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
     private static final Set<String> DERIVED =
             Set.of(LogEvent.INDEX, DetectedLevel.LABEL, ServiceName.LABEL);
 
-    /** The cache does not charge the size of a key. */
-    private static final int INDEXED_NAME_CHARS_MAX = 128;
-
-    private record IndexKey(ChunkKey chunk, String stream, String label) {}
-
     public static StoredLabel inSelector(String name) {
         return new StoredLabel(name, true);
     }
@@ -54,6 +47,19 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
     /** Returns the names of the stream labels of a pushed event, given its {@code _labels}. */
     public static Set<String> namesOfPushed(String list) {
         return PushedNames.parse(new PushedNames.Lists(list, "")).streamNames();
+    }
+
+    /**
+     * Returns the fields that a selector reads of a pushed event, with that of the service first.
+     */
+    public static List<String> fieldsOfPushed(String list) {
+        Map<String, String> labels = PushedNames.parse(new PushedNames.Lists(list, "")).labels();
+        return Stream.concat(
+                        ServiceName.ofPushed(labels).inputs().stream()
+                                .map(LabelSource.Input::field),
+                        labels.values().stream().sorted())
+                .distinct()
+                .toList();
     }
 
     @Override
@@ -68,13 +74,13 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
      * @param onlyValue the only text that passes the test, if that is known
      */
     public ChunkFilter filter(@Nullable String onlyValue, Predicate<String> test) {
+        ChunkFilter.Step step =
+                (stream, reader, rows) -> retainByColumns(stream, reader, rows, onlyValue, test);
+        // The level can come from the line, and the choice of the stream already tests the tenant.
+        boolean usesLabelTable =
+                inSelector && !name.equals(DetectedLevel.LABEL) && !name.equals(TENANT);
         ChunkFilter byLabel =
-                ChunkFilter.ofChunks(
-                        (stream, reader, rows) -> {
-                            ValueRuns index = index(stream, reader);
-                            if (index != null) index.retain(rows, test);
-                            else retainByColumns(stream, reader, rows, onlyValue, test);
-                        });
+                usesLabelTable ? ChunkFilter.ofLabels(step) : ChunkFilter.ofChunks(step);
         return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name)
                 ? byLabel.or(SourceMatcher.filter(name, onlyValue))
                 : byLabel;
@@ -84,39 +90,6 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
     private boolean needsField() {
         // The names of the tenant and of the built-in columns start with an underscore.
         return inSelector && !DERIVED.contains(name) && !name.startsWith("_");
-    }
-
-    /**
-     * Returns the label of all rows, or null if the columns are the cheaper way to test it. That
-     * holds for a pipeline, which sees only the selected rows, and for the level, which can need
-     * each line.
-     */
-    private @Nullable ValueRuns index(String stream, ChunkReader reader) {
-        if (!inSelector
-                || name.equals(DetectedLevel.LABEL)
-                || name.equals(TENANT)
-                || name.length() > INDEXED_NAME_CHARS_MAX) return null;
-        var key = new IndexKey(reader.key(), stream, name);
-        ValueRuns index = ChunkCache.get(ValueRuns.class, key, () -> buildIndex(stream, reader));
-        return index.isComplete() ? index : null;
-    }
-
-    private ValueRuns buildIndex(String stream, ChunkReader reader) {
-        int size = reader.key().size();
-        var rows = new BitSet();
-        rows.set(0, size);
-        if (needsField()) {
-            for (String field : new LabelColumns(reader).fields(name)) {
-                if (reader.valueCount(field) > ValueRuns.RUNS_MAX) return ValueRuns.TOO_MANY;
-            }
-            retainCandidates(reader, rows, null, value -> !value.isEmpty());
-            if (rows.isEmpty()) return ValueRuns.ofConstant("", size);
-        }
-        var dictionary = new LinkedHashMap<>(Map.of("", 0));
-        var codes = new int[size];
-        partition(stream, reader, rows)
-                .forEach((source, part) -> encode(source, reader, part, dictionary, codes));
-        return ValueRuns.of(codes, dictionary.size(), List.copyOf(dictionary.keySet())::get);
     }
 
     private void retainByColumns(

@@ -1,13 +1,10 @@
 package io.lynse.query.logql.label;
 
-import io.lynse.query.budget.QueryWork;
 import io.lynse.query.source.ChunkCache;
 
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 
 /**
  * A text for each row of a chunk, run-length encoded. Shippers send the entries of a label set
@@ -76,23 +73,6 @@ final class ValueRuns implements ChunkCache.Entry {
 
     String value(int run) {
         return values.get(codes[run]);
-    }
-
-    /** Clears the rows whose value fails the test. Each value of these rows is tested once. */
-    void retain(BitSet rows, Predicate<String> test) {
-        var tested = new boolean[values.size()];
-        var passes = new boolean[tested.length];
-        int run = 0;
-        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(ends[run])) {
-            while (ends[run] <= row) run++;
-            int code = codes[run];
-            if (!tested[code]) {
-                QueryWork.nextEvent();
-                tested[code] = true;
-                passes[code] = test.test(values.get(code));
-            }
-            if (!passes[code]) rows.clear(row, ends[run]);
-        }
     }
 
     @Override
