@@ -16,7 +16,6 @@ import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
-import io.lynse.shard.entry.EntryWriter;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.wire.v1.SealBlocks;

@@ -23,6 +23,7 @@ import java.util.Map;
  * chunk     = times sequences column(templates) { column(field) } { bloomPage:128 crc } directory
  * times     = frame( first:i64 scale packed(offsets) )      time = first + scale * offset
  * sequences = frame( runCount { firstSequence length } )
+ *           | frame( 0 runCount { distance length } )    version 2: from the previous row, or 0
  * column    = values [ rows ] { bloomPage:128 crc }
  * values    = frame( [ packed(type of each value) ] valueList )
  * rows      = frame( [ packed(rows with the field) ] [ packed(value of each such row) ] )
