@@ -117,7 +117,7 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case FILTER_CODE_CACHE -> Allowance.upTo(heap / 8);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
-            case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
+            case SEGMENT_INDEX_CACHE, REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
             case CHUNK_DIRECTORY_CACHE, CHUNK_INDEX_CACHE -> Allowance.upTo(heap / 64);
             case SEGMENT_COUNT_CACHE, REMOTE_FRAME_CACHE -> Allowance.upTo(heap / 128);
 

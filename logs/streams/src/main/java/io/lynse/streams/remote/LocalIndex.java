@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,9 @@ final class LocalIndex {
     // The monitor of the space guards these fields. The file is incomplete while a build runs.
     private @Nullable CacheFile file;
     private @Nullable IndexFile opened;
+    // Opening records the escape markers in the chunk index, so a reloaded index opens the file
+    // again.
+    private @Nullable WeakReference<SegmentIndex> openedFor;
     private CompletableFuture<?> build = CompletableFuture.completedFuture(true);
     private long expectedBytes;
     private boolean closed;
@@ -128,12 +132,15 @@ final class LocalIndex {
         CacheFile current = awaitFile();
         if (current == null) return null;
         synchronized (space) {
-            if (opened != null) return opened;
+            if (opened != null && openedFor != null && openedFor.refersTo(index)) return opened;
         }
         try {
             IndexFile read = IndexFile.open(object, index, current.input);
             synchronized (space) {
-                if (current.equals(file)) opened = read;
+                if (current.equals(file)) {
+                    opened = read;
+                    openedFor = new WeakReference<>(index);
+                }
             }
             return read;
         } catch (IOException | CorruptSegmentException failure) {

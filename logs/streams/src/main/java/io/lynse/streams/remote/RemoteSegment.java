@@ -8,6 +8,7 @@ import io.lynse.query.source.SummarizedSegment;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.CachedIndex;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentIndex;
 import io.lynse.streams.segment.SegmentObject;
@@ -27,8 +28,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A segment of a remote block, and its files in the cache. Its chunk index is read on first use,
- * and then stays on the heap. Thread-safe.
+ * A segment of a remote block, and its files in the cache. Its chunk index is read on demand, and
+ * can be evicted. Thread-safe.
  */
 public final class RemoteSegment implements SummarizedSegment {
     private static final int PARALLEL_INDEX_READS = 16;
@@ -38,7 +39,8 @@ public final class RemoteSegment implements SummarizedSegment {
     final CachedRanges ranges;
     final SegmentCopy copy;
     private final SegmentObject object;
-    private @Nullable CompletableFuture<SegmentIndex> index;
+    private final CachedIndex<SegmentIndex> index = new CachedIndex<>(_ -> {});
+    private @Nullable CompletableFuture<SegmentIndex> runningRead;
 
     /**
      * Sends no request.
@@ -159,13 +161,22 @@ public final class RemoteSegment implements SummarizedSegment {
     }
 
     private synchronized CompletableFuture<SegmentIndex> index() {
-        if (index == null || index.isCompletedExceptionally()) index = cache.start(this::readIndex);
-        return index;
+        SegmentIndex cached = index.get();
+        if (cached != null) return CompletableFuture.completedFuture(cached);
+        if (runningRead == null || runningRead.isDone()) runningRead = cache.start(this::readIndex);
+        return runningRead;
     }
 
     private SegmentIndex readIndex() {
         SegmentIndex local = localIndex.readSegmentIndex();
-        return local != null ? local : fetchIndex();
+        SegmentIndex loaded =
+                index.putIfAbsent(
+                        local != null ? local : fetchIndex(),
+                        CachedIndex.CHUNK_BYTES * chunkCount());
+        synchronized (this) {
+            runningRead = null; // its result would keep an evicted index on the heap
+        }
+        return loaded;
     }
 
     private SegmentIndex fetchIndex() {
@@ -192,6 +203,7 @@ public final class RemoteSegment implements SummarizedSegment {
      * leaves no deleted events on the disk. The object stays in the store.
      */
     public void onExpired() {
+        index.evict();
         copy.close();
         ranges.close();
         localIndex.close();

@@ -98,7 +98,7 @@ final class DirectoryCache {
         }
     }
 
-    /** Frees the entry of a chunk whose segment is closed. */
+    /** Frees the entry of a chunk whose segment index is evicted. */
     static void remove(SegmentChunk chunk) {
         ID_FILTERS.remove(chunk.ids());
         int slot = Math.floorMod(chunk.cacheKey(), SLOTS.length());

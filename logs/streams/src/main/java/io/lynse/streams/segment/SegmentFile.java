@@ -6,8 +6,6 @@ import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.SegmentKey;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32;
 
 /**
- * An immutable file with the events of one stream. {@link SegmentFormat} describes its bytes. An
- * instance keeps only the chunk index on the heap, about 190 bytes per chunk. The file must not be
- * moved or deleted before {@link #close}. Thread-safe.
+ * An immutable file with the events of one stream. {@link SegmentFormat} describes its bytes. Its
+ * chunk index is read on demand, and can be evicted. The file must not be moved or deleted before
+ * {@link #close}. Thread-safe.
  */
 public final class SegmentFile implements AutoCloseable {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -33,7 +31,8 @@ public final class SegmentFile implements AutoCloseable {
     private final EscapeMarker.Cache labelEscapes = new EscapeMarker.Cache();
     private final SegmentDescription description;
     private final Consumer<CorruptSegmentException> corruptionListener;
-    private volatile @Nullable List<SegmentChunk> chunks;
+    private final CachedIndex<List<SegmentChunk>> chunks =
+            new CachedIndex<>(evicted -> evicted.forEach(DirectoryCache::remove));
 
     private SegmentFile(
             SegmentInput input,
@@ -90,7 +89,8 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     /**
-     * Returns the chunks in the order in which they were written. The first call reads the index.
+     * Returns the chunks in the order in which they were written. Reads the index unless it is
+     * cached.
      *
      * @throws LynseException Unavailable if the file is corrupt or unreadable
      */
@@ -137,18 +137,14 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     List<SegmentChunk> index() {
-        List<SegmentChunk> loaded = chunks;
+        List<SegmentChunk> loaded = chunks.get();
         if (loaded != null) return loaded;
         try {
             loaded = readIndex();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        // Concurrent first calls must share one list, because close() uncaches only that one.
-        synchronized (this) {
-            if (chunks == null) chunks = loaded;
-            return chunks;
-        }
+        return chunks.putIfAbsent(loaded, CachedIndex.CHUNK_BYTES * loaded.size());
     }
 
     private List<ChunkEntry> readEntries() throws IOException {
@@ -231,7 +227,6 @@ public final class SegmentFile implements AutoCloseable {
     @Override
     public void close() {
         input.close();
-        List<SegmentChunk> loaded = chunks;
-        if (loaded != null) loaded.forEach(DirectoryCache::remove);
+        chunks.evict();
     }
 }
