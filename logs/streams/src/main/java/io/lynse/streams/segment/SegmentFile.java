@@ -6,6 +6,8 @@ import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.SegmentKey;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
