@@ -112,7 +112,7 @@ class RemoteSummariesIT {
 
     private List<Object> answers(List<LogQuery> queries) {
         Deadline deadline = Deadline.after(Duration.ofMinutes(1));
-        var answers = new ArrayList<Object>(queries().fields(deadline));
+        var answers = new ArrayList<Object>(queries().fields(null, deadline).fields());
         for (LogQuery query : queries) {
             QueryOutcome outcome = queries().run(query, 0, Long.MAX_VALUE, answers::add, deadline);
             answers.add(outcome);

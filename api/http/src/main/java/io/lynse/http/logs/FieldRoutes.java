@@ -8,9 +8,11 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.Names;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.query.source.StreamSummary;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -27,7 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Serves {@code /fields} and {@code /fields/{name}/values}, over all streams. */
+/** Serves {@code /fields} and {@code /fields/{name}/values}. */
 final class FieldRoutes {
 
     private static final int VALUES_DEFAULT = 10;
@@ -49,9 +51,7 @@ final class FieldRoutes {
     void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = request.getPathInfo();
         if (path == null) {
-            RequestMemory memory = BodyFilter.memory(request);
-            LogEnvelope.send(
-                    response, Map.of("fields", gate.run(deadline -> fields(memory, deadline))));
+            list(request, response);
         } else if (path.endsWith(VALUES_SUFFIX) && path.length() > VALUES_SUFFIX.length() + 1) {
             values(path.substring(1, path.length() - VALUES_SUFFIX.length()), request, response);
         } else {
@@ -59,14 +59,45 @@ final class FieldRoutes {
         }
     }
 
-    private List<Map<String, Object>> fields(RequestMemory memory, Deadline deadline) {
+    private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        record Listing(LogQueries.StoredFields stored, long events) {}
+        LogParameters parameters = LogParameters.of(request);
+        String stream = parameters.has("index") ? parameters.text("index", "") : null;
+        if (stream != null && !Names.isStream(stream))
+            throw LogErrors.validation(
+                    "index must be the name of one index: " + LogParameters.abridged(stream));
+        Listing listing =
+                gate.run(
+                        deadline ->
+                                new Listing(
+                                        queries.fields(stream, deadline),
+                                        countEvents(stream, deadline)));
+        LogEnvelope.send(
+                response,
+                Map.of(
+                        "fields",
+                        fields(
+                                listing.stored.fields(),
+                                listing.events,
+                                BodyFilter.memory(request))),
+                listing.stored.truncated() ? Map.of("truncated", true) : Map.of());
+    }
+
+    private long countEvents(@Nullable String stream, Deadline deadline) {
+        return queries.streams(deadline).stream()
+                .flatMap(shard -> shard.streams().stream())
+                .filter(each -> stream == null || each.name().equals(stream))
+                .mapToLong(StreamSummary::events)
+                .sum();
+    }
+
+    private static List<Map<String, Object>> fields(
+            List<FieldSummary> counts, long events, RequestMemory memory) {
         // The buffer charges the response to the request's memory.
         var buffer =
-                new RowBuffer(memory, "The streams have too many distinct field names to list.");
+                new RowBuffer(memory, "Set the parameter index to list the fields of one index.");
         Map<String, List<FieldSummary>> stored =
-                queries.fields(deadline).stream()
-                        .collect(Collectors.groupingBy(FieldSummary::name));
-        long events = StreamTotals.of(queries.streams(deadline)).events();
+                counts.stream().collect(Collectors.groupingBy(FieldSummary::name));
         if (events == 0) return List.of();
         var fields = new TreeMap<String, Map<String, Object>>();
         stored.forEach(

@@ -81,7 +81,8 @@ Log queries:
       produces: {text/event-stream: string}
     GET /api/v1/fields:
       summary: List the fields
-      json: {data: {fields: [{type: object, properties: {name: string, type: string, coverage: number, total_count: integer}}]}}
+      query: {index~: {<<: *name, example: main}}
+      json: {data: {fields: [{type: object, properties: {name: string, type: string, coverage: number, total_count: integer}}]}, meta~: {truncated: boolean}}
     GET /api/v1/fields/{name}/values:
       summary: List a field's most frequent values
       path: {name: {type: string, example: level}}

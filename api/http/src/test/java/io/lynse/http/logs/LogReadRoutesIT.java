@@ -466,4 +466,24 @@ class LogReadRoutesIT {
         return to.http.send(
                 HttpRequest.newBuilder(to.http.uri(path)).header("Authorization", header).build());
     }
+
+    @Test
+    void fieldsAreTruncatedAndCanBeLimitedToOneIndex() {
+        try (var wide = new LogTestServer(Map.of())) {
+            for (int batch = 0; batch < 11; batch++) {
+                var line = new StringBuilder();
+                for (int i = 0; i < 1000; i++) line.append(" f" + batch + "_" + i + "=1");
+                wide.ingest("[{\"event\":\"" + line + "\"}]");
+            }
+            wide.ingest("[{\"event\":\"zone=a\",\"index\":\"narrow\"}]");
+
+            assertThat(TestServer.text(wide.http.get("/api/v1/fields")))
+                    .endsWith("\"meta\":{\"truncated\":true}}");
+            assertThat(TestServer.text(wide.http.get("/api/v1/fields?index=narrow")))
+                    .contains("\"zone\",\"type\":\"string\",\"coverage\":100")
+                    .doesNotContain("f0_0", "truncated");
+            assertThat(wide.get("/fields?index=absent").get("fields")).isEmpty();
+            assertError(wide.http.get("/api/v1/fields?index=a*"), 400, "VALIDATION_ERROR");
+        }
+    }
 }

@@ -14,6 +14,16 @@ import java.util.List;
  * Failures are thrown as {@link QueryException}.
  */
 public interface LogQueries {
+    /** The limit of names that {@link #fields} returns. */
+    int FIELD_NAMES_MAX = 10_000;
+
+    /**
+     * The stored fields, with one element per name and type. Every count is exact.
+     *
+     * @param truncated whether less frequent names were omitted
+     */
+    record StoredFields(List<FieldSummary> fields, boolean truncated) {}
+
     /** The sizes of the streams of one shard. */
     record ShardStreams(String shard, List<StreamSummary> streams) {}
 
@@ -70,6 +80,6 @@ public interface LogQueries {
 
     List<ShardStreams> streams(Deadline deadline);
 
-    /** Returns the stored fields of all streams, with one element per name and type. */
-    List<FieldSummary> fields(Deadline deadline);
+    /** Returns the stored fields of a stream, or of all streams if it is null. */
+    StoredFields fields(@Nullable String stream, Deadline deadline);
 }

@@ -25,7 +25,6 @@ import io.lynse.query.command.ParsedQuery;
 import io.lynse.query.command.QueryParser;
 import io.lynse.query.lookup.LookupTables;
 import io.lynse.query.source.BlockSummary;
-import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.query.syntax.QueryEnvironment;
 import io.lynse.query.syntax.Subquery;
@@ -125,12 +124,19 @@ public final class DistributedQueries implements LogQueries {
     }
 
     private List<QueryShard> shardsOfQuery() {
+        return shardsOfQuery(visibleStreams.get());
+    }
+
+    private List<QueryShard> shardsOfQuery(NamePatterns streams) {
         From from = readFrom.get();
-        return visibleShards().get().stream().map(shard -> shard.forQuery(from)).toList();
+        return scopedShards(streams).get().stream().map(shard -> shard.forQuery(from)).toList();
     }
 
     private Supplier<List<QueryShard>> visibleShards() {
-        NamePatterns streams = visibleStreams.get();
+        return scopedShards(visibleStreams.get());
+    }
+
+    private Supplier<List<QueryShard>> scopedShards(NamePatterns streams) {
         if (streams.equals(NamePatterns.ALL)) return shards;
         return () ->
                 shards.get().stream()
@@ -317,17 +323,12 @@ public final class DistributedQueries implements LogQueries {
     }
 
     @Override
-    public List<FieldSummary> fields(Deadline deadline) {
+    public StoredFields fields(@Nullable String stream, Deadline deadline) {
+        NamePatterns visible = visibleStreams.get();
+        List<QueryShard> scoped =
+                shardsOfQuery(stream == null ? visible : visible.intersect(List.of(stream)));
         try (var budget = new QueryBudget(memory, deadline)) {
-            var counts = new FieldCounts(budget);
-            var calls = new ShardCalls(shardsOfQuery(), false, budget);
-            return QueryThreads.call(
-                    budget,
-                    () -> {
-                        calls.callAll(
-                                new ShardRequest.Fields(), (_, response) -> counts.merge(response));
-                        return counts.toList();
-                    });
+            return QueryThreads.call(budget, () -> FieldListing.run(scoped, budget));
         }
     }
 

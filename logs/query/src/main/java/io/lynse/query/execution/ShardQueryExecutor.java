@@ -233,7 +233,9 @@ public final class ShardQueryExecutor implements AutoCloseable {
             case ShardRequest.Aggregate aggregate -> aggregate(aggregate.scope(), snapshot, budget);
             case ShardRequest.Page page -> page(page, snapshot, budget);
             case ShardRequest.Live live -> live(live, snapshot, budget);
-            case ShardRequest.Fields _ -> fields(snapshot, budget);
+            case ShardRequest.Fields _ -> fields(new FieldCounts(budget), snapshot, budget);
+            case ShardRequest.FrequentFields(List<String> names) ->
+                    fields(FieldCounts.bounded(names, budget), snapshot, budget);
             case ShardRequest.FindDeletion find ->
                     new DeletionScan(find, snapshot, threads, budget).run().encode();
             case ShardRequest.FindFields find ->
@@ -290,8 +292,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         return response;
     }
 
-    private byte[] fields(EventSnapshot snapshot, QueryBudget budget) {
-        var counts = new FieldCounts(budget);
+    private byte[] fields(FieldCounts counts, EventSnapshot snapshot, QueryBudget budget) {
         threads.<StreamChunk>forEach(
                 SegmentSummaries.consume(
                         EventRange.ALL.chunks(snapshot, _ -> true),

@@ -179,6 +179,15 @@ sealed interface ShardRequest {
 
     record Fields() implements ShardRequest {}
 
+    /** Asks for {@link FieldCounts#bounded}. Like {@link FindFields}, it needs no new version. */
+    record FrequentFields(List<String> names) implements ShardRequest {}
+
+    private static List<String> readNames(ValueInput in) {
+        var names = new ArrayList<String>();
+        for (int left = in.readCount(); left > 0; left--) names.add(in.readString());
+        return names;
+    }
+
     /** Asks for the next events that a query with {@code delete} selects. It changes nothing. */
     record FindDeletion(Scope scope, boolean dryRun, DeletionScan.Cursor cursor)
             implements ShardRequest {}
@@ -189,10 +198,7 @@ sealed interface ShardRequest {
      */
     record FindFields(Scope scope, List<String> names, int chunksMax) implements ShardRequest {
         private static FindFields read(ValueInput in, long version) {
-            Scope scope = Scope.read(in, version);
-            var names = new ArrayList<String>();
-            for (int left = in.readCount(); left > 0; left--) names.add(in.readString());
-            return new FindFields(scope, names, in.readInt());
+            return new FindFields(Scope.read(in, version), readNames(in), in.readInt());
         }
     }
 
@@ -211,7 +217,7 @@ sealed interface ShardRequest {
             case Page page -> version(page.scope);
             case Live live -> QueryParser.parse(live.text, live.environment).version();
             case FindFields find -> version(find.scope);
-            case Expiring _, Blocks _, Streams _, Fields _ -> 1;
+            case Expiring _, Blocks _, Streams _, Fields _, FrequentFields _ -> 1;
             case FindDeletion find -> version(find.scope);
         };
     }
@@ -250,6 +256,10 @@ sealed interface ShardRequest {
             case Streams _ -> out.writeByte(4);
             case Expiring expiring -> out.writeByte(16).writeLong(expiring.arrivedBeforeMillis);
             case Fields _ -> out.writeByte(5);
+            case FrequentFields(List<String> names) -> {
+                out.writeByte(47).writeLong(names.size());
+                names.forEach(out::writeString);
+            }
             case FindDeletion find ->
                     find.cursor.write(
                             find.scope.write(out.writeByte(39), version).writeBoolean(find.dryRun));
@@ -292,6 +302,7 @@ sealed interface ShardRequest {
                 case 4 -> new Streams();
                 case 24 -> new Blocks();
                 case 5 -> new Fields();
+                case 47 -> new FrequentFields(readNames(in));
                 case 39 ->
                         new FindDeletion(
                                 Scope.read(in, version),

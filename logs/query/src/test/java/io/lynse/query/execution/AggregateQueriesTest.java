@@ -191,7 +191,7 @@ class AggregateQueriesTest {
                                 "a", List.of(new StreamSummary("main", 2, 1, 2, 3, 4, 5, 6, 7, 8))),
                         new LogQueries.ShardStreams("b", List.of()));
         shards.b.append("other", List.of(event(3, "x", 2)));
-        assertThat(shards.queries.fields(TwoShards.minute()))
+        assertThat(shards.queries.fields(null, TwoShards.minute()).fields())
                 .containsExactly(
                         new FieldSummary("x", FieldType.STRING, 1),
                         new FieldSummary("x", FieldType.LONG, 2));
