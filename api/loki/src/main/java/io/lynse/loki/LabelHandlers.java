@@ -10,7 +10,7 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.query.logql.LabelDetection;
+import io.lynse.query.logql.LabelStats;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.label.StoredLabel;
 
@@ -111,12 +111,14 @@ final class LabelHandlers {
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     void detectedLabels(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        var detection = new LabelDetection();
-        for (Map<String, Object> row : distinct(request, selector(request), LogQl.STREAM))
-            detection.add(LokiQueries.streamOf(request, row));
+        LabelStats stats =
+                queries.labelStats(
+                        request,
+                        request.range(DEFAULT_SINCE),
+                        selector(request),
+                        /* measuresBytes= */ false);
         var labels = new ArrayList<Object>();
-        detection
-                .cardinalities()
+        stats.valuesByLabel()
                 .forEach(
                         (name, count) ->
                                 labels.add(

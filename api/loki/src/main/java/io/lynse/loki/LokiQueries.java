@@ -9,6 +9,7 @@ import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.logql.AggregatedMetrics;
 import io.lynse.query.logql.IntervalSampler;
+import io.lynse.query.logql.LabelStats;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.MetricResult;
@@ -68,23 +69,30 @@ final class LokiQueries {
         return entries;
     }
 
-    MetricResult instant(LokiRequest request) {
+    MetricResult instant(LokiRequest request, boolean truncatesSeries) {
         long timeNanos = request.timeNanos("time");
-        return metric(request, deadline -> logQl.instant(request.query(), timeNanos, deadline));
+        return metric(
+                request,
+                deadline -> logQl(truncatesSeries).instant(request.query(), timeNanos, deadline));
     }
 
-    MetricResult range(LokiRequest request) {
+    MetricResult range(LokiRequest request, boolean truncatesSeries) {
         LokiRequest.Range range = request.alignedRange();
         long stepNanos = request.stepNanos();
         return metric(
                 request,
                 deadline ->
-                        logQl.range(
-                                AggregatedMetrics.rewrite(request.query()),
-                                range.startNanos(),
-                                range.endNanos(),
-                                stepNanos,
-                                deadline));
+                        logQl(truncatesSeries)
+                                .range(
+                                        AggregatedMetrics.rewrite(request.query()),
+                                        range.startNanos(),
+                                        range.endNanos(),
+                                        stepNanos,
+                                        deadline));
+    }
+
+    private LogQl logQl(boolean truncatesSeries) {
+        return truncatesSeries ? logQl.truncatingSeries() : logQl;
     }
 
     private MetricResult metric(LokiRequest request, Function<Deadline, MetricResult> query) {
@@ -116,6 +124,24 @@ final class LokiQueries {
                                 rows,
                                 deadline));
         return rows.rows();
+    }
+
+    LabelStats labelStats(
+            LokiRequest request, LokiRequest.Range range, String query, boolean measuresBytes) {
+        LabelStats stats =
+                gate.runQueued(
+                        deadline ->
+                                logQl.labelStats(
+                                        query,
+                                        measuresBytes,
+                                        range.startNanos(),
+                                        range.endNanos(),
+                                        request.memory()::countHeap,
+                                        deadline));
+        gate.countScanned(stats.scanned());
+        for (String name : stats.valuesByLabel().keySet())
+            request.memory().countHeap(ENTRY_BYTES + 2L * name.length());
+        return stats;
     }
 
     /** Starts a live query, and passes its stored matches to the sink. */

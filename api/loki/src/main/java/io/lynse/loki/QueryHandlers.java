@@ -10,6 +10,7 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.MetricResult;
 import io.lynse.query.logql.QueryFormatter;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -19,12 +20,19 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 /** Runs and formats log queries and metric queries. */
 @RestController
 final class QueryHandlers {
+    /** Loki's text, which Logs Drilldown shows on the panel. */
+    private static final String SERIES_WARNING =
+            "maximum number of series ("
+                    + LogQl.SERIES_MAX
+                    + ") reached for a single query; returning partial results";
+
     private final LokiQueries queries;
 
     QueryHandlers(LokiQueries queries) {
@@ -39,20 +47,17 @@ final class QueryHandlers {
             traits = {Trait.SCOPED, Trait.COUNTS_AS_LOG_QUERY})
     void instant(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
+        LogQl.Kind kind = LogQl.kind(request.query());
+        if (kind == LogQl.Kind.LOG)
+            throw LogErrors.validation(
+                    "a log query cannot be an instant query; use a range query (query_range)");
+        MetricResult result = queries.instant(request, isFromDrilldown(http));
         Map<String, Object> data =
-                switch (LogQl.kind(request.query())) {
-                    case LOG ->
-                            throw LogErrors.validation(
-                                    "a log query cannot be an instant query; use a range query"
-                                            + " (query_range)");
-                    case VECTOR -> LokiResponses.vector(queries.instant(request).series());
-                    case SCALAR ->
-                            LokiResponses.result(
-                                    "scalar",
-                                    LokiResponses.point(
-                                            queries.instant(request).series().getFirst(), 0));
-                };
-        sendResult(request, data, response);
+                kind == LogQl.Kind.VECTOR
+                        ? LokiResponses.vector(result.series())
+                        : LokiResponses.result(
+                                "scalar", LokiResponses.point(result.series().getFirst(), 0));
+        sendResult(request, data, result.truncated(), response);
     }
 
     @RequestMapping(
@@ -63,12 +68,25 @@ final class QueryHandlers {
             traits = {Trait.SCOPED, Trait.COUNTS_AS_LOG_QUERY})
     void range(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        Map<String, Object> data =
-                switch (LogQl.kind(request.query())) {
-                    case LOG -> EntryEncoding.of(http).result(entries(request));
-                    case VECTOR, SCALAR -> LokiResponses.matrix(queries.range(request).series());
-                };
-        sendResult(request, data, response);
+        if (LogQl.kind(request.query()) == LogQl.Kind.LOG) {
+            sendResult(
+                    request,
+                    EntryEncoding.of(http).result(entries(request)),
+                    /* truncated= */ false,
+                    response);
+            return;
+        }
+        MetricResult result = queries.range(request, isFromDrilldown(http));
+        sendResult(request, LokiResponses.matrix(result.series()), result.truncated(), response);
+    }
+
+    /** As in Loki, only Logs Drilldown gets a partial result at the limit of series. */
+    private static boolean isFromDrilldown(HttpServletRequest http) {
+        String tags = http.getHeader("X-Query-Tags");
+        return tags != null
+                && Arrays.stream(tags.split(","))
+                        .map(String::strip)
+                        .anyMatch("Source=grafana-lokiexplore-app"::equalsIgnoreCase);
     }
 
     private List<LogEntry> entries(LokiRequest request) {
@@ -81,10 +99,15 @@ final class QueryHandlers {
     }
 
     private static void sendResult(
-            LokiRequest request, Map<String, Object> data, HttpServletResponse response)
+            LokiRequest request,
+            Map<String, Object> data,
+            boolean truncated,
+            HttpServletResponse response)
             throws IOException {
         data.put("stats", request.statistics().describe());
-        LokiResponses.sendData(response, data);
+        Map<String, Object> body = LokiResponses.object("status", "success", "data", data);
+        if (truncated) body.put("warnings", List.of(SERIES_WARNING));
+        LokiResponses.send(response, body);
     }
 
     /** Unlike the other routes, this one reports an invalid query in JSON. */

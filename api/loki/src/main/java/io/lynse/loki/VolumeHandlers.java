@@ -13,6 +13,7 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
+import io.lynse.query.logql.LabelStats;
 import io.lynse.query.logql.LogQl;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -64,26 +65,13 @@ final class VolumeHandlers {
     @RoutePolicy(access = Access.READ, traits = Trait.SCOPED)
     void stats(HttpServletRequest http, HttpServletResponse response) throws IOException {
         LokiRequest request = LokiRequest.of(http);
-        QueryBuilder commands =
-                QueryBuilder.command(
-                                "stats count as entries, sum(?) as ? by ?",
-                                BYTES,
-                                BYTES,
-                                field(LogQl.STREAM))
-                        .pipe(
-                                "stats count as streams, sum(entries) as entries, sum(?) as bytes",
-                                BYTES);
-        Map<String, Object> totals =
-                queries.aggregate(
-                                request,
-                                request.range(),
-                                request.query(),
-                                List.of(LogQl.STREAM, LogQl.BYTES),
-                                commands)
-                        .getFirst();
+        LabelStats totals =
+                queries.labelStats(
+                        request, request.range(), request.query(), /* measuresBytes= */ true);
         var stats = new LinkedHashMap<String, Long>();
-        for (String name : List.of("streams", "entries", "bytes"))
-            stats.put(name, LokiQueries.number(totals, name));
+        stats.put("streams", totals.labelSets());
+        stats.put("entries", totals.entries());
+        stats.put("bytes", totals.bytes());
         stats.put("chunks", 0L); // Lynse does not store entries by label set.
         LokiResponses.send(response, stats);
     }

@@ -15,6 +15,7 @@ import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
+import io.lynse.query.logql.LabelStats;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.Series;
 import io.lynse.streams.remote.SegmentCache;
@@ -225,6 +226,35 @@ class LabelQueriesIT {
                                                         : event.label(key, true),
                                         Collectors.summingLong(event -> event.line().length())));
         assertThat(actual).as("%s from %d to %d", selection.text, from, to).isEqualTo(expected);
+        compareLabelStats(logQl, selection, from, to);
+    }
+
+    private void compareLabelStats(LogQl logQl, Selection selection, long from, long to) {
+        List<LabeledEvent> selected =
+                events.stream()
+                        .filter(event -> event.second() >= from && event.second() < to)
+                        .filter(selection.test)
+                        .toList();
+        var labelSets = selected.stream().map(LabeledEvent::streamLabels).distinct().toList();
+        LabelStats stats =
+                logQl.labelStats(
+                        selection.text, true, from * SECOND, to * SECOND, _ -> {}, minutes());
+        assertThat(stats.labelSets()).as("%s", selection.text).isEqualTo(labelSets.size());
+        assertThat(stats.entries()).isEqualTo(selected.size());
+        assertThat(stats.bytes())
+                .isEqualTo(selected.stream().mapToLong(event -> event.line().length()).sum());
+        stats.valuesByLabel()
+                .forEach(
+                        (name, count) ->
+                                assertThat(
+                                                labelSets.stream()
+                                                        .flatMap(
+                                                                set ->
+                                                                        Stream.ofNullable(
+                                                                                set.get(name)))
+                                                        .distinct()
+                                                        .count())
+                                        .isEqualTo(count));
     }
 
     private static Deadline minutes() {

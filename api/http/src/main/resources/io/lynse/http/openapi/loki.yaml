@@ -6,7 +6,7 @@ Loki queries:
     LokiTime: {type: string, description: "Epoch nanoseconds, epoch seconds or RFC 3339."}
     LokiDuration: {type: string, example: 5m, description: "Seconds, or a duration with units."}
     LokiLimit: {type: integer, minimum: 1, maximum: 5000}
-    LokiResult: {status: string, data: {resultType: {type: string, enum: [streams, matrix, vector, scalar]}, encodingFlags~: [string], result: [any], stats~: object}}
+    LokiResult: {status: string, data: {resultType: {type: string, enum: [streams, matrix, vector, scalar]}, encodingFlags~: [string], result: [any], stats~: object}, warnings~: [string]}
   shared:
     - &lokiRange {start~: LokiTime, end~: LokiTime, since~: LokiDuration}
     - &lokiQuery {<<: *lokiRange, query: LogQl}

@@ -13,6 +13,7 @@ import java.util.Objects;
 /** The kinds of state. Aggregates with the same kind and argument share one state. */
 enum AccumulatorKind {
     EXAMPLE,
+    LABEL_SETS,
     COUNT,
     SUM,
     EXTREMES,
@@ -92,7 +93,7 @@ enum AccumulatorKind {
         return switch (this) {
             case COUNT, EARLIEST, LATEST, VALUES, FIRST, LAST, LIST, MODE -> value;
             case SUM, VARIANCE, PERCENTILES, EXACT_PERCENTILES, RATE -> Values.number(value);
-            case EXAMPLE -> value;
+            case EXAMPLE, LABEL_SETS -> value;
             case SUM_OF_SQUARES -> square(Values.number(value));
             case EXTREMES ->
                     value instanceof Instant ? value : Values.of(Values.exactNumber(value));
@@ -110,6 +111,7 @@ enum AccumulatorKind {
     Accumulator create(TableMemory memory) {
         return switch (this) {
             case EXAMPLE -> new ExampleAccumulator(memory);
+            case LABEL_SETS -> new LabelSetAccumulator(memory);
             case COUNT -> new CountAccumulator();
             case SUM, SUM_OF_SQUARES -> new SumAccumulator();
             case EXTREMES -> new ExtremesAccumulator(memory);

@@ -162,6 +162,25 @@ public final class Aggregation {
         return aggregation;
     }
 
+    /**
+     * Returns an aggregation with a {@link LabelSetAccumulator}, a count of the rows, and a sum.
+     */
+    public static Aggregation ofLabelSets(String labels, String count, String sum) {
+        var field = new Expr.Field(labels);
+        Aggregation aggregation =
+                of(
+                        List.of(),
+                        List.of(
+                                new AggregateCall(AggregateCall.Kind.VALUES, field, 0, labels),
+                                new AggregateCall(AggregateCall.Kind.COUNT, null, 0, count),
+                                new AggregateCall(
+                                        AggregateCall.Kind.SUM, new Expr.Field(sum), 0, sum)));
+        aggregation.inputs.set(
+                0,
+                new Input(AccumulatorKind.LABEL_SETS, CompiledExpression.of(field), labels, null));
+        return aggregation;
+    }
+
     /** Returns an aggregation by the same keys, whose result has a limited number of series. */
     public Aggregation withSeriesLimit(SeriesLimit limit) {
         var limited = new Aggregation(keys, span, top, calls);
@@ -265,7 +284,8 @@ public final class Aggregation {
                         .allMatch(
                                 kind ->
                                         kind == AccumulatorKind.COUNT
-                                                || kind == AccumulatorKind.SUM);
+                                                || kind == AccumulatorKind.SUM
+                                                || kind == AccumulatorKind.LABEL_SETS);
     }
 
     /** Returns the time buckets of the first key, or null if it is not a time. */

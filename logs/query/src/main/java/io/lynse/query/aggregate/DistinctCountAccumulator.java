@@ -51,6 +51,7 @@ final class DistinctCountAccumulator implements Accumulator {
     }
 
     private static long hash(Object key) {
+        if (key instanceof Long hashed) return hashed;
         return key instanceof Instant time
                 ? HASHER.hashLongLongToLong(time.getEpochSecond(), time.getNano())
                 : HASHER.hashCharsToLong((String) key);
@@ -87,7 +88,11 @@ final class DistinctCountAccumulator implements Accumulator {
     public Object result(AggregateCall call) {
         if (call.kind() == AggregateCall.Kind.ESTDC_ERROR)
             return sketch == null ? 0.0 : STANDARD_ERROR;
-        if (sketch == null) return (long) keys.size();
+        return count();
+    }
+
+    long count() {
+        if (sketch == null) return keys.size();
         return Math.max(EXACT_VALUES_MAX + 1, Math.round(sketch.getDistinctCountEstimate()));
     }
 

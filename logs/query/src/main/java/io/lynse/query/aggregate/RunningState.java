@@ -31,6 +31,7 @@ interface RunningState {
             case DISTINCT_COUNT, VALUES, MODE -> new RunningFrequencies(call, slides, memory);
             case LIST -> new Listed(memory);
             case EXAMPLE,
+                    LABEL_SETS,
                     COUNT,
                     SUM,
                     SUM_OF_SQUARES,

@@ -25,7 +25,7 @@ final class TableMemory {
         this(memory::reserve, memory::release);
     }
 
-    private TableMemory(LongConsumer reserve, LongConsumer release) {
+    TableMemory(LongConsumer reserve, LongConsumer release) {
         this.reserve = reserve;
         this.release = release;
     }

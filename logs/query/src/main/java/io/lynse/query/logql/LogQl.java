@@ -7,6 +7,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.events.query.QueryArgument;
 import io.lynse.events.query.QueryBuilder;
 import io.lynse.model.Deadline;
+import io.lynse.query.aggregate.LabelSetAccumulator;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
@@ -27,18 +28,22 @@ import io.lynse.query.logql.syntax.TenantSelectors;
 import io.lynse.query.syntax.TimeExpression;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs LogQL by embedding it in a native query. A result is complete and exact, or the method
- * throws {@link QueryException}. Stateless and thread-safe.
+ * Runs LogQL by embedding it in a native query. Unless a method documents otherwise, its result is
+ * complete and exact, or the method throws {@link QueryException}. Stateless and thread-safe.
  */
 public final class LogQl {
     /** For {@link #aggregate}: the {@link Labels} text of the stream labels. */
@@ -67,6 +72,7 @@ public final class LogQl {
 
     private final LogQueries queries;
     private final Supplier<List<String>> tenants;
+    private final boolean truncatesSeries;
 
     public LogQl(LogQueries queries) {
         this(queries, List::of);
@@ -77,8 +83,21 @@ public final class LogQl {
      * @param tenants returns the tenants of the query that the calling thread starts, if it has any
      */
     public LogQl(LogQueries queries, Supplier<List<String>> tenants) {
+        this(queries, tenants, false);
+    }
+
+    private LogQl(LogQueries queries, Supplier<List<String>> tenants, boolean truncatesSeries) {
         this.queries = queries;
         this.tenants = tenants;
+        this.truncatesSeries = truncatesSeries;
+    }
+
+    /**
+     * Returns an instance whose metric queries return their first {@link #SERIES_MAX} series
+     * instead of failing. Those series have all their points.
+     */
+    public LogQl truncatingSeries() {
+        return new LogQl(queries, tenants, true);
     }
 
     /** Validates a query, and returns the type of its result. */
@@ -158,9 +177,15 @@ public final class LogQl {
                         number(steps.startNanos()),
                         number(steps.endNanos()),
                         number(steps.stepNanos()));
-        QueryOutcome outcome =
-                run(points, Long.MIN_VALUE, Long.MAX_VALUE, row -> addPoint(row, series), deadline);
-        return new MetricResult(List.copyOf(series.values()), outcome.scanned());
+        var truncated = new AtomicBoolean();
+        RowSink sink =
+                row -> {
+                    if (!row.equals(MetricStage.TOO_MANY_SERIES)) addPoint(row, series);
+                    else if (truncatesSeries) truncated.set(true);
+                    else throw MetricStage.tooManySeries();
+                };
+        QueryOutcome outcome = run(points, Long.MIN_VALUE, Long.MAX_VALUE, sink, deadline);
+        return new MetricResult(List.copyOf(series.values()), outcome.scanned(), truncated.get());
     }
 
     private static void addPoint(Map<String, Object> row, Map<Labels, Series> series) {
@@ -199,6 +224,84 @@ public final class LogQl {
                 QueryBuilder.command(
                         "logql fields ? ?", embedded(query), QueryArgument.strings(labels));
         return run(events.pipe(commands), fromNanos, toNanos, sink, deadline);
+    }
+
+    /**
+     * Returns the totals of the entries that a log query selects in {@code [fromNanos, toNanos)}.
+     *
+     * @param measuresBytes whether to read the lines for their size
+     * @param reserve charges the bytes that are held outside the query's budget
+     */
+    public LabelStats labelStats(
+            String query,
+            boolean measuresBytes,
+            long fromNanos,
+            long toNanos,
+            LongConsumer reserve,
+            Deadline deadline) {
+        QueryBuilder totals = QueryBuilder.command("logql labels ?", embedded(query));
+        var row = new HashMap<String, Object>();
+        QueryOutcome outcome;
+        try {
+            outcome =
+                    run(
+                            measuresBytes ? totals.clause("bytes") : totals,
+                            fromNanos,
+                            toNanos,
+                            row::putAll,
+                            deadline);
+        } catch (QueryException failure) {
+            // A shard of release 0.5.0 or older cannot parse the text. Invalid LogQL fails again.
+            if (failure.code() != QueryException.Code.INVALID_QUERY) throw failure;
+            return labelStatsFromGroups(
+                    query, measuresBytes, fromNanos, toNanos, reserve, deadline);
+        }
+        LabelSetAccumulator.Counts counts =
+                LabelSetAccumulator.countsOf(
+                        (List<?>) Objects.requireNonNull(row.get(LabelStatsScan.LABELS)));
+        return new LabelStats(
+                counts.labelSets(),
+                counts.valuesByLabel(),
+                total(row, LabelStatsScan.ENTRIES),
+                total(row, LabelStatsScan.BYTES),
+                outcome.scanned());
+    }
+
+    /** Computes the same totals from one group for each label set. */
+    private LabelStats labelStatsFromGroups(
+            String query,
+            boolean measuresBytes,
+            long fromNanos,
+            long toNanos,
+            LongConsumer reserve,
+            Deadline deadline) {
+        var labelSets = new LabelSetAccumulator(reserve);
+        var entries = new LongAdder();
+        var bytes = new LongAdder();
+        RowSink sink =
+                row -> {
+                    labelSets.add(streamLabels(row));
+                    entries.add(total(row, "entries"));
+                    if (measuresBytes) bytes.add(total(row, "bytes"));
+                };
+        QueryBuilder groups =
+                QueryBuilder.command(
+                        "stats count as entries, sum(?) as bytes by ?",
+                        QueryArgument.field(BYTES),
+                        QueryArgument.field(STREAM));
+        List<String> labels = measuresBytes ? List.of(STREAM, BYTES) : List.of(STREAM);
+        QueryOutcome outcome = aggregate(query, labels, groups, fromNanos, toNanos, sink, deadline);
+        LabelSetAccumulator.Counts counts = labelSets.counts();
+        return new LabelStats(
+                counts.labelSets(),
+                counts.valuesByLabel(),
+                entries.sum(),
+                bytes.sum(),
+                outcome.scanned());
+    }
+
+    private static long total(Map<String, Object> row, String column) {
+        return row.get(column) instanceof Number total ? total.longValue() : 0;
     }
 
     /** Returns the names of a pushed event's stream labels, from its stored list of sent labels. */

@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
  * | logql entries "QUERY"
  * | logql fields "QUERY" "LABEL"...
  * | logql metric "QUERY" START END STEP
+ * | logql labels "QUERY" [bytes]
  * </pre>
  *
  * @param sources the patterns of the streams that the stages read
@@ -42,7 +43,8 @@ public record LogQlOrigin(
         List<String> sources, List<Stage> stages, List<QueryNotes.TimeBound> timeBounds) {
     public static final String NAME = "logql";
 
-    private static final Pattern START = Pattern.compile("\\| logql (?=entries|fields|metric)");
+    private static final Pattern START =
+            Pattern.compile("\\| logql (?=entries|fields|metric|labels)");
     private static final Pattern STEPS = Pattern.compile("(?: -?\\d++){3}");
 
     /**
@@ -55,7 +57,10 @@ public record LogQlOrigin(
         if (text.tryMatch(START) == null) return null;
         text.notes().requireThirdVersion();
         text.notes().passed(List.of(), false);
-        LogQlOrigin origin = text.keyword("metric") ? metric(text, subqueries) : events(text);
+        LogQlOrigin origin =
+                text.keyword("metric")
+                        ? metric(text, subqueries)
+                        : text.keyword("labels") ? labels(text) : events(text);
         if (!text.atEnd()) throw text.unexpected();
         return origin;
     }
@@ -67,7 +72,8 @@ public record LogQlOrigin(
      * @param hasBuckets whether the shards count by time buckets, and not by the panes of the steps
      */
     public static @Nullable String withoutTimes(String query, boolean hasBuckets) {
-        if (query.startsWith("| logql fields ")) return query;
+        if (query.startsWith("| logql fields ") || query.startsWith("| logql labels "))
+            return query;
         if (!hasBuckets || !query.startsWith("| logql metric ")) return null;
         int end = query.lastIndexOf('"') + 1;
         return STEPS.matcher(query.substring(end)).matches() ? query.substring(0, end) : null;
@@ -85,6 +91,13 @@ public record LogQlOrigin(
                 selection.stages(
                         givesEntries ? new EntryOutput() : new FieldOutput(labels, selection)),
                 List.of());
+    }
+
+    private static LogQlOrigin labels(Arguments text) {
+        LogSelection selection =
+                LogQlParser.parseLogQuery(text.string().text(), LogQlContext.of(text.notes()));
+        var scan = new LabelStatsScan(text.keyword("bytes"));
+        return new LogQlOrigin(List.of(selection.source()), scan.stages(selection), List.of());
     }
 
     private static LogQlOrigin metric(Arguments text, Function<LogQlOrigin, Subquery> subqueries) {

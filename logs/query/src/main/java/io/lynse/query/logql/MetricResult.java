@@ -8,5 +8,6 @@ import java.util.List;
  * @param series sorted by their labels, unless an instant query sorts them. A scalar is one series
  *     without labels.
  * @param scanned the number of events that the shards considered
+ * @param truncated whether series were omitted, as {@link LogQl#truncatingSeries} allows
  */
-public record MetricResult(List<Series> series, long scanned) {}
+public record MetricResult(List<Series> series, long scanned, boolean truncated) {}

@@ -426,4 +426,50 @@ class DrilldownIT {
     private static List<String> strings(JsonNode array) {
         return array.valueStream().map(JsonNode::stringValue).toList();
     }
+
+    @Test
+    void onlyDrilldownGetsAPartialResultAtTheLimitOfSeries() throws IOException {
+        long time = START + 3_600 * SECOND;
+        List<List<String>> values =
+                IntStream.rangeClosed(0, 2_000)
+                        .mapToObj(n -> List.of(Long.toString(time - n), "n=" + n))
+                        .toList();
+        Object stream = Map.of("stream", Map.of("index", "drilldown-wide"), "values", values);
+        assertThat(
+                        client.api()
+                                .post(
+                                        LokiClient.PREFIX + "push",
+                                        Map.of("streams", List.of(stream)))
+                                .status())
+                .isEqualTo(204);
+        String drilldown = "Feature=fields,source=Grafana-LokiExplore-App";
+        for (String route : List.of("query", "query_range")) {
+            JsonNode partial = breakdown(route, time, "n >= 0", drilldown).orFail(route).json();
+            assertThat(partial.at("/data/result")).hasSize(2_000);
+            assertThat(strings(partial.required("warnings")))
+                    .containsExactly(
+                            "maximum number of series (2000) reached for a single query; returning"
+                                    + " partial results");
+            JsonNode complete = breakdown(route, time, "n > 0", drilldown).orFail(route).json();
+            assertThat(complete.at("/data/result")).hasSize(2_000);
+            assertThat(complete.has("warnings")).isFalse();
+            assertThat(breakdown(route, time, "n >= 0", "Source=logvolhist").status())
+                    .isEqualTo(400);
+        }
+    }
+
+    private ApiResponse breakdown(String route, long time, String filter, String tags)
+            throws IOException {
+        String query =
+                "sum by (n) (count_over_time({index=`drilldown-wide`} | logfmt | %s [10s]))"
+                        .formatted(filter);
+        String parameters =
+                LokiClient.encode("query", query, "time", time, "start", time, "end", time);
+        return client.api()
+                .send(
+                        "GET",
+                        LokiClient.PREFIX + route + "?" + parameters,
+                        Map.of("X-Query-Tags", tags),
+                        new byte[0]);
+    }
 }

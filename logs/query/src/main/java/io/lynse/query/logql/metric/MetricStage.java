@@ -33,6 +33,12 @@ public final class MetricStage implements SourceStage {
     public static final int SERIES_MAX = 2_000;
     public static final int POINTS_MAX = 2_000_000;
 
+    /**
+     * The row that replaces all series beyond the limit. The caller decides whether the query
+     * fails.
+     */
+    public static final Map<String, Object> TOO_MANY_SERIES = Map.of(VALUE, "too many series");
+
     /** The memory in which the caller collects a point. */
     private static final int POINT_BYTES = 24;
 
@@ -169,15 +175,19 @@ public final class MetricStage implements SourceStage {
         StepSource source = root.open(context);
         var lastSteps = new HashMap<Labels, Integer>();
         long points = 0;
+        long omitted = 0;
         for (int step = 0; step < steps.count(); step++) {
             List<Sample> samples = source.at(step);
-            context.budget().reserve((long) POINT_BYTES * samples.size());
+            context.budget().reserve((long) POINT_BYTES * Math.min(samples.size(), SERIES_MAX));
             for (Sample sample : samples) {
-                context.budget().checkDeadline(points);
+                context.budget().checkDeadline(points + omitted);
+                if (lastSteps.size() == SERIES_MAX && !lastSteps.containsKey(sample.labels())) {
+                    if (omitted++ == 0 && !consumer.test(new HashMap<>(TOO_MANY_SERIES))) return;
+                    continue;
+                }
                 Integer lastStep = lastSteps.put(sample.labels(), step);
                 if (lastStep != null && lastStep == step) throw duplicateSeries();
                 if (lastStep == null) {
-                    if (lastSteps.size() > SERIES_MAX) throw tooLarge(SERIES_MAX + " series");
                     // The caller keeps the labels of each series in a map.
                     context.budget().reserve(QueryBudget.sizeOf(sample.labels().toMap()));
                 }
@@ -196,6 +206,10 @@ public final class MetricStage implements SourceStage {
                 QueryException.Code.INVALID_QUERY,
                 "label_replace gives several series of the result the same labels.",
                 "Enclose it in an aggregation, such as sum by.");
+    }
+
+    public static QueryException tooManySeries() {
+        return tooLarge(SERIES_MAX + " series");
     }
 
     private static QueryException tooLarge(String limit) {
