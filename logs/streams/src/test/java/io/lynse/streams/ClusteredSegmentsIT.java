@@ -139,14 +139,20 @@ class ClusteredSegmentsIT {
         stream.node.dataset().enableLogLayout();
         push(new Random(1), 250 * pods, pods, 0);
         flush();
-        assertThat(scanned("{k8s_pod=`pod7x`}")).isBetween(1L, 4_096L);
-
         upload();
         stream.restart(RemoteStream.CACHE_BYTES);
-        assertThat(scanned("{service_name=~`app1|absent`}")).isBetween(1L, 4_096L);
+        assertThat(count("{app=`absent`}")).isZero();
+        assertThat(stream.store.gets).as("requests beside a local index").isEmpty();
+
+        // Without a cache, each opened chunk is one request. Each of two threads can read the
+        // table.
+        stream.restart(1);
+        assertThat(count("{service_name=~`app1|absent`}"))
+                .isEqualTo(lines(event -> event.app() == 1).size());
         stream.store.gets.clear();
-        assertThat(scanned("{app=`absent`}")).isZero();
-        assertThat(stream.store.gets).isEmpty();
+        assertThat(newest("{k8s_pod=`pod7x`}"))
+                .isEqualTo(lines(event -> event.pod == 7).reversed());
+        assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(6);
     }
 
     @Test
@@ -306,16 +312,17 @@ class ClusteredSegmentsIT {
                 .sum();
     }
 
-    private long scanned(String selector) {
-        return logQl().entries(
+    private List<String> newest(String selector) {
+        var lines = new ArrayList<String>();
+        logQl().entries(
                         selector,
                         0,
                         10_000 * SECOND,
                         5_000,
                         LogQl.Direction.BACKWARD,
-                        _ -> {},
-                        deadline())
-                .scanned();
+                        entry -> lines.add(entry.line()),
+                        deadline());
+        return lines;
     }
 
     private LogQl logQl() {

@@ -169,7 +169,10 @@ final class AggregateScan {
 
     private void addChunk(StreamChunk source, ChunkAggregator aggregator) {
         EventChunk chunk = source.chunk();
-        if (labels.rulesOut(source.stream(), chunk)) return;
+        if (labels.rulesOut(source.stream(), chunk)) {
+            scanned.addAndGet(chunk.size());
+            return;
+        }
         if (range.contains(chunk)
                 && (selection.rulesOut(chunk) || aggregator.tryAddUnread(source.stream(), chunk))) {
             scanned.addAndGet(chunk.size());

@@ -123,8 +123,8 @@ final class PageScan {
             if (counts) matches.addAndGet(chunk.size());
             return;
         }
-        if (labels.rulesOut(source.stream(), chunk)) return;
-        if (range.contains(chunk) && selection.rulesOut(chunk)) {
+        if (labels.rulesOut(source.stream(), chunk)
+                || (range.contains(chunk) && selection.rulesOut(chunk))) {
             if (after == null) scanned.addAndGet(chunk.size());
             return;
         }

@@ -201,7 +201,7 @@ final class ResultHints {
         known.addAll(FieldUses.BUILT_IN);
         known.addAll(fields.created());
         String events =
-                sample.isComplete ? "no event" : "none of the newest " + sample.events + " events";
+                sample.isComplete ? "no event" : "none of " + sample.events + " recent events";
         for (String field : missing) {
             known.remove(field);
             add(

@@ -4,8 +4,10 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.BatchChunk;
+import io.lynse.query.source.ChunkCache;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.SegmentKey;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +28,37 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
         if (deleted.isEmpty()) return chunks;
         var masked = new ArrayList<EventChunk>();
         for (EventChunk chunk : chunks) {
-            long count = DeletedEvents.count(deleted, chunk, () -> sequences(chunk));
+            long count = countDeleted(chunk, deleted);
             if (count == 0) masked.add(chunk);
             else if (count < chunk.size())
                 masked.add(new MaskedChunk(chunk, deleted, chunk.size() - (int) count));
         }
         return masked;
+    }
+
+    /** Deletions only add events, so their number in the chunk's range identifies them. */
+    private record CountKey(SegmentKey segment, long firstSequence, long deletedInRange) {}
+
+    private record DeletedCount(long events) implements ChunkCache.Entry {
+        @Override
+        public long heapBytes() {
+            return 64;
+        }
+    }
+
+    private static long countDeleted(EventChunk chunk, List<DeletedEvents> deleted) {
+        long inRange = DeletedEvents.count(deleted, chunk.firstSequence(), chunk.lastSequence());
+        SegmentKey segment = chunk.segmentKey();
+        // The chunks of a memtable do not overlap.
+        if (inRange == 0 || segment == null) return inRange;
+        return ChunkCache.get(
+                        DeletedCount.class,
+                        new CountKey(segment, chunk.firstSequence(), inRange),
+                        () ->
+                                new DeletedCount(
+                                        DeletedEvents.count(
+                                                deleted, chunk, () -> sequences(chunk))))
+                .events;
     }
 
     private static long[] sequences(EventChunk chunk) {

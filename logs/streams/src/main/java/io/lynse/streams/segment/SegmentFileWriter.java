@@ -4,6 +4,9 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.EventRun;
 import io.lynse.events.model.LogEvent;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.streams.segment.LabelSets.LabelSet;
 import io.lynse.streams.segment.codec.ByteSink;
 
@@ -29,6 +32,9 @@ import java.util.zip.CRC32;
 public final class SegmentFileWriter implements AutoCloseable {
     /** The chunks of a segment with less than this part of a window are worth clustering again. */
     private static final int RECLUSTERED_DIVISOR = 8;
+
+    private static final MemoryAccount DECODED =
+            MemoryPool.ofThisProcess().open(MemoryUse.LOG_MEMTABLES);
 
     private final Path path;
     private final long windowBytes;
@@ -106,6 +112,11 @@ public final class SegmentFileWriter implements AutoCloseable {
         }
         writePendingChunk();
         window = new EventClusters();
+        releaseDecoded();
+    }
+
+    private void releaseDecoded() {
+        DECODED.release(decodedBytes);
         decodedBytes = 0;
     }
 
@@ -173,6 +184,7 @@ public final class SegmentFileWriter implements AutoCloseable {
         if (!clusters()) return;
         EventBatch batch = EventBatch.parse(kept.toBytes());
         decodedBytes += batch.encodedBytes();
+        DECODED.add(batch.encodedBytes());
         add(batch, index -> sequences[index]);
     }
 
@@ -233,6 +245,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (finished) return;
+        releaseDecoded();
         try {
             channel.close();
         } finally {
