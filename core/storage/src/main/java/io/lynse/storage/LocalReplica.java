@@ -108,7 +108,7 @@ public final class LocalReplica implements AutoCloseable {
      */
     public long largestStamp() {
         Store store = storeIfOpen();
-        return store == null ? 0 : store.applier.state().largestStamp();
+        return store == null ? 0 : store.applier.largestStamp();
     }
 
     /**

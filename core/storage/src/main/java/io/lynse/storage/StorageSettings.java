@@ -18,8 +18,7 @@ import java.time.Duration;
  * @param retention how long the log is kept for replicas and snapshots
  * @param queueBytesMax payload bytes of entries that are accepted but not yet applied
  * @param queueWait how long a write waits for space in that queue
- * @param checkpointInterval longest time between applying an entry and the checkpoint that covers
- *     it
+ * @param checkpointInterval the time between two decisions about a periodic checkpoint
  * @param checkpointLogBytes applied payload bytes that trigger a checkpoint
  * @param space reports the free space of the disk
  * @param watermarks free-space thresholds, or null to derive them from the size of the disk

@@ -308,8 +308,8 @@ public final class Store implements AutoCloseable {
         wal.close();
     }
 
-    private void onApplied(Operation entry, long payloadBytes) {
-        checkpoints.applied(entry, payloadBytes);
+    private void onApplied(Operation entry, long payloadBytes, long applyNanos) {
+        checkpoints.applied(entry, payloadBytes, applyNanos);
         if (entry.requestsChecksum()) {
             checksumWorker.capture(applier.appliedLsn());
         } else {

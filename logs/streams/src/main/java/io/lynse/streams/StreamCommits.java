@@ -7,8 +7,10 @@ import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.Erasure;
+import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.commit.SavedIds;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
@@ -19,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The commits of the log streams, as checkpoints and recovery use them. Storage calls the methods
@@ -59,6 +63,9 @@ final class StreamCommits implements DatasetFiles {
     // The catalog includes the prepared commit, but a shortage prevented finishing it.
     private boolean unfinished;
     private volatile boolean rewriteManifest;
+    // The value of rewriteManifest when the prepared commit began. A scrub can run at any time.
+    private boolean rewriting;
+    private volatile Lsn lastRelease = Lsn.NONE; // The last entry that made files unnecessary.
     private volatile boolean postponed;
     private Lsn flushed;
 
@@ -106,10 +113,10 @@ final class StreamCommits implements DatasetFiles {
         if (prepared != null) prepared.commit.close(); // the previous checkpoint failed
         prepared = null;
         Revision current = last;
+        rewriting = rewriteManifest;
         if (availability.unavailableReason() != null) {
             postponed = true;
-        } else if (rewriteManifest
-                || table.revision() != (current == null ? 0 : current.revision)) {
+        } else if (rewriting || table.revision() != (current == null ? 0 : current.revision)) {
             postponed = !flusher.flushAll(this::prepare);
         } else {
             postponed = false;
@@ -118,18 +125,34 @@ final class StreamCommits implements DatasetFiles {
 
     private void prepare(StreamSnapshot snapshot, List<StreamManifest.ListedStream> streams)
             throws IOException {
-        var manifest =
-                new StreamManifest(
-                        generation() + 1,
-                        snapshot.changedLsn(),
-                        snapshot.lastSequence(),
-                        streams,
-                        snapshot.eventIds(),
-                        snapshot.contentIds(),
-                        snapshot.erasureLsn(),
-                        // Read after the flush, so that it covers every listed segment.
-                        table.usesLogLayout());
-        prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
+        // Read after the flush, so that it covers every listed segment.
+        boolean logLayout = table.usesLogLayout();
+        SavedIds eventIds = reusable(StreamManifest::eventIds).advanceTo(snapshot.eventIds());
+        SavedIds contentIds = reusable(StreamManifest::contentIds).advanceTo(snapshot.contentIds());
+        var written = new ArrayList<String>();
+        try {
+            var manifest =
+                    new StreamManifest(
+                            generation() + 1,
+                            snapshot.changedLsn(),
+                            snapshot.lastSequence(),
+                            streams,
+                            logLayout ? eventIds.flushTail(directory, written) : eventIds,
+                            logLayout ? contentIds.flushTail(directory, written) : contentIds,
+                            snapshot.erasureLsn(),
+                            logLayout);
+            prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
+        } finally {
+            written.forEach(directory::release);
+        }
+    }
+
+    /** Returns an id window of the last commit, unless its files may be corrupt. */
+    private SavedIds reusable(Function<StreamManifest, SavedIds> window) {
+        Revision current = last;
+        return current == null || rewriting
+                ? SavedIds.EMPTY
+                : window.apply(current.commit.manifest());
     }
 
     @Override
@@ -156,7 +179,7 @@ final class StreamCommits implements DatasetFiles {
         }
         Revision previous = last;
         last = next;
-        rewriteManifest = false;
+        if (rewriting) rewriteManifest = false;
         if (previous != null) previous.commit.close();
     }
 
@@ -219,9 +242,27 @@ final class StreamCommits implements DatasetFiles {
         return obsoleteFiles.erasure();
     }
 
+    @Override
+    public long fixedCommitBytes() {
+        Revision current = last;
+        return current == null ? 0 : current.commit.manifestBytes();
+    }
+
+    /** Notes that a block has become remote. The last commit still retains its local files. */
+    void onMadeRemote(Lsn lsn) {
+        lastRelease = lsn;
+    }
+
+    @Override
+    public boolean hasReplacedFiles() {
+        return lastRelease.compareTo(committedLsn(StoredCollection.RESERVED_ID)) > 0
+                && availability.unavailableReason() == null;
+    }
+
     /** Notes expired blocks, whose files the last commit may still retain. */
     void onExpired(Lsn lsn, Set<Long> blocks) {
         expiries.add(new Expiry(lsn, blocks));
+        lastRelease = lsn;
     }
 
     @Override
@@ -249,7 +290,8 @@ final class StreamCommits implements DatasetFiles {
     }
 
     /**
-     * Reads the last manifest from disk. If it is corrupt, the next checkpoint writes a new one.
+     * Reads the last manifest and its id files. If one is corrupt, the next checkpoint replaces
+     * all.
      *
      * @return whether it was read and is intact
      */
@@ -269,7 +311,7 @@ final class StreamCommits implements DatasetFiles {
         }
         log.atError()
                 .addKeyValue("path", directory.path())
-                .log("the stream manifest is corrupt; writing a new one");
+                .log("the stream manifest or an id file is corrupt; writing new ones");
         rewriteManifest = true;
         return false;
     }

@@ -445,6 +445,7 @@ public final class StreamDataset implements Dataset, EventSource {
                             "segments", "the segments do not have the events of a sealed block"));
         }
         table.makeRemote(lsn, block, remote.objects());
+        commits.onMadeRemote(lsn);
         return new ApplyResult.DatabaseChanged();
     }
 

@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.streams.commit.SavedIds;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
@@ -12,7 +13,6 @@ import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,19 +45,24 @@ public final class StreamSalvage {
         return path.startsWith(DIRECTORY) && path.endsWith(".seg");
     }
 
+    /** Returns whether a file of a snapshot has only ids, so that its loss affects no event. */
+    public static boolean isIdFile(String path) {
+        return path.startsWith(DIRECTORY) && path.endsWith(SavedIds.FILE_SUFFIX);
+    }
+
     /** Returns whether a snapshot's file belongs to the log streams. */
     public static boolean isStreamFile(String path) {
         return path.startsWith(DIRECTORY);
     }
 
-    /**
-     * Rewrites the stream manifest, and returns a description of each removed segment. Call it
-     * once.
-     */
+    /** Rewrites the stream manifest, and returns a description of each loss. Call it once. */
     public List<String> run(Path snapshot) throws IOException {
         try (var directory = new StreamDirectory(snapshot.resolve(DIRECTORY))) {
-            StreamManifest manifest = directory.readLastManifest();
+            StreamManifest manifest =
+                    directory.readLastManifest(name -> lostPaths.contains(DIRECTORY + name));
             if (manifest == null) return List.of();
+            if (lostPaths.stream().anyMatch(StreamSalvage::isIdFile))
+                losses.add("the ids of recent log events; a resent event can be stored twice");
             var streams = new ArrayList<ListedStream>();
             for (ListedStream stream : manifest.streams()) {
                 List<ListedBlock> blocks =
@@ -81,7 +86,7 @@ public final class StreamSalvage {
                                     streams,
                                     manifest.eventIds(),
                                     // A push of the lost events must store them.
-                                    ByteBuffer.allocate(0),
+                                    SavedIds.EMPTY,
                                     manifest.erasureLsn(),
                                     manifest.logLayout()))
                     .finish();

@@ -27,7 +27,7 @@ class ContentIdsIT {
     @TempDir Path directory;
 
     /** Appends one event for each id in a range, and returns the number of stored events. */
-    private static long append(TestStreams streams, EntryType type, int from, int to) {
+    static long append(TestStreams streams, EntryType type, int from, int to) {
         var hasher = new ContentHasher();
         var ids = ByteBuffer.allocate((to - from) * EventId.BYTES);
         for (int id = from; id < to; id++)

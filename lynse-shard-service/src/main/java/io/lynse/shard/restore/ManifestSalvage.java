@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * What remains of a manifest without some of its objects. A lost log segment takes only its events
- * with it. Any other file takes its whole directory: a collection, the log streams or the log.
+ * with it, and an id file only ids. Any other file takes its whole directory: a collection, the log
+ * streams or the log.
  */
 final class ManifestSalvage {
     private static final String LOG = DirectoryLayout.LOG + "/";
@@ -38,7 +39,8 @@ final class ManifestSalvage {
             if (!lostKeys.contains(file.key()) && !corruptFiles.contains(file)) continue;
             String path = file.file().path();
             lostPaths.add(path);
-            if (!StreamSalvage.isSegment(path)) lostDirectories.add(directory(path));
+            if (!StreamSalvage.isSegment(path) && !StreamSalvage.isIdFile(path))
+                lostDirectories.add(directory(path));
         }
     }
 

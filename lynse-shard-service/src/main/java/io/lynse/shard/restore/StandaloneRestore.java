@@ -28,6 +28,7 @@ import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.streams.StreamDataset;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -244,6 +245,9 @@ public final class StandaloneRestore implements AutoCloseable {
                     RuntimeState.started(membership.self(), new PersistentState(null, seen, seen)));
             storage.install(staging);
         }
+        // The data proves that its source was finalized, and no older release can open it.
+        if (storage.requireStore().dataset(StreamDataset.class).usesLogLayout())
+            membership.setFinalizedLevel(FormatLevel.LOG_LAYOUT);
         storage.log().setCommitRule(new CommitRule.WhenDurable());
         clock.observe(storage.largestStamp());
         running = false;

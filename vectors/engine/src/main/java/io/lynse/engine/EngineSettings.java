@@ -26,8 +26,7 @@ import java.time.Duration;
  * @param queueBytesMax the limit for the payloads of accepted but unapplied entries. A larger entry
  *     is accepted if the queue is empty.
  * @param queueWait how long a write waits for queue capacity before it is rejected
- * @param checkpointInterval the maximum time between applying an entry and the checkpoint that
- *     covers it
+ * @param checkpointInterval the time between two decisions about a periodic checkpoint
  * @param checkpointLogBytes the number of applied payload bytes that triggers a checkpoint
  * @param searchThreads the number of platform threads that run searches
  * @param searchQueueMax the maximum number of searches that wait for a thread

@@ -49,6 +49,11 @@ public final class Applier {
         return appliedLsn;
     }
 
+    /** Returns a part of {@link #state} without building the catalog, which lists all blocks. */
+    public long largestStamp() {
+        return largestStamp;
+    }
+
     public DeduplicationTable deduplicationTable() {
         return deduplicationTable;
     }
@@ -99,7 +104,7 @@ public final class Applier {
                             + ", which could not be applied",
                     new IllegalStateException("unresolved"));
         }
-        return earlier.resultFor(decoded, dataset.catalog()::describe);
+        return earlier.resultFor(decoded, id -> dataset.catalog().describe(id));
     }
 
     /** Replays an entry that the catalog already includes, but its collection may not. */

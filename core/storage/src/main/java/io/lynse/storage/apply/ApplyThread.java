@@ -36,7 +36,7 @@ public final class ApplyThread implements DurabilityListener {
 
     /** Notified of every applied entry, on the apply thread. */
     public interface Listener {
-        void applied(Operation entry, long payloadBytes);
+        void applied(Operation entry, long payloadBytes, long applyNanos);
     }
 
     private static final Logger log = LoggerFactory.getLogger(ApplyThread.class);
@@ -292,8 +292,10 @@ public final class ApplyThread implements DurabilityListener {
         // trimmed file's disk space allocated.
         entryReader.close();
         try {
+            long startNanos = System.nanoTime();
             ApplyResult applied = applier.apply(entry.lsn(), entry.decoded());
-            listener.applied(entry.decoded().entry(), entry.bytes());
+            listener.applied(
+                    entry.decoded().entry(), entry.bytes(), System.nanoTime() - startNanos);
             // The protocol is notified before the writer. Otherwise it could attach the retry of
             // a rejected write to this entry, instead of appending it again.
             appliedListener.applied(
@@ -309,13 +311,15 @@ public final class ApplyThread implements DurabilityListener {
 
     private void apply(Lsn lsn) {
         try (EntryReader.LoadedEntry read = entryReader.read(lsn)) {
+            long startNanos = System.nanoTime();
             boolean resultCached = true;
             try {
                 resultCached = CachedResult.isFinal(applier.apply(lsn, read.decoded()).result());
             } catch (CollectionUnavailableException unavailable) {
                 // The collection has logged the failure, and the entry stays in the log.
             }
-            listener.applied(read.decoded().entry(), read.payloadBytes());
+            listener.applied(
+                    read.decoded().entry(), read.payloadBytes(), System.nanoTime() - startNanos);
             appliedListener.applied(lsn, read.decoded().writeId(), resultCached);
         }
     }

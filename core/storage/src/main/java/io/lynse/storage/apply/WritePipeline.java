@@ -239,7 +239,7 @@ public final class WritePipeline implements AutoCloseable {
                                     + collectionFailure(decoded.entry())));
         }
         return CompletableFuture.completedFuture(
-                cached.resultFor(decoded, applier.state().catalog()::describe));
+                cached.resultFor(decoded, id -> applier.state().catalog().describe(id)));
     }
 
     private static LynseError logStalledError() {

@@ -97,6 +97,7 @@ public final class CatalogFile {
 
     private final Path file;
     private final DatasetFormat format;
+    private volatile int writtenBytes;
 
     public CatalogFile(Path file, DatasetFormat format) {
         this.file = file;
@@ -118,7 +119,14 @@ public final class CatalogFile {
             Function<CollectionId, Lsn> flushedLsn,
             Lsn logFrom,
             Function<CollectionId, Long> commit) {
-        AtomicFile.write(file, encode(applied, flushedLsn, logFrom, commit));
+        byte[] content = encode(applied, flushedLsn, logFrom, commit);
+        AtomicFile.write(file, content);
+        writtenBytes = content.length;
+    }
+
+    /** Returns the size of the last catalog that this object has written, or 0. */
+    int writtenBytes() {
+        return writtenBytes;
     }
 
     /** Encodes a catalog file. */

@@ -47,10 +47,11 @@ import java.util.function.Supplier;
  *       io.lynse.storage.log.Retention}.
  * </ol>
  *
- * <p>A checkpoint runs after enough bytes have been applied, after a time interval, after a burst
- * ({@link BurstPolicy}), and on request. Soon after a drop, only the catalog is written, to free
- * the space. Between steps 4 and 5, a checkpoint is also pinned if an operator requested it ({@link
- * PinnedCheckpoint}) or another node will copy it ({@link SnapshotLease}).
+ * <p>A checkpoint runs after enough bytes have been applied, after a time interval if it is worth
+ * its cost ({@link CheckpointBacklog}), after a burst ({@link BurstPolicy}), and on request. Soon
+ * after a drop, only the catalog is written, to free the space. Between steps 4 and 5, a checkpoint
+ * is also pinned if an operator requested it ({@link PinnedCheckpoint}) or another node will copy
+ * it ({@link SnapshotLease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
@@ -78,7 +79,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private Action pendingAction = Action.NOTHING;
-    private long appliedBytes;
+    private CheckpointBacklog backlog = CheckpointBacklog.EMPTY;
     private long periodBytes; // applied since the last check for the end of a burst
     private boolean burstCheckScheduled;
     private boolean stopped;
@@ -105,7 +106,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     /**
      * When checkpoints are taken, and how much log they leave.
      *
-     * @param interval longest time between applying an entry and the checkpoint that covers it
+     * @param interval the time between two decisions about a periodic checkpoint
      * @param logBytesMax applied payload bytes that trigger a checkpoint
      */
     public record Limits(Duration interval, long logBytesMax, RetentionLimits retention) {}
@@ -178,14 +179,14 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     }
 
     @Override
-    public void applied(Operation entry, long payloadBytes) {
+    public void applied(Operation entry, long payloadBytes, long applyNanos) {
         lock.lock();
         try {
             boolean dropped = entry.dropsCollections();
-            appliedBytes += payloadBytes;
+            backlog = backlog.plusEntry(payloadBytes, applyNanos);
             periodBytes += payloadBytes;
             if (!burstCheckScheduled) scheduleBurstCheck();
-            if (appliedBytes >= logBytesMax) {
+            if (backlog.bytes() >= logBytesMax) {
                 request(Action.ALL);
             } else if (dropped) request(Action.CATALOG);
         } finally {
@@ -305,7 +306,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private Lsn checkpoint(Source applied, Predicate<Applier.Image> pin) {
         checkpointLock.lock();
         try {
-            resetAppliedBytes();
+            resetBacklog();
             unfinished = true;
             WrittenCatalog written = commit(applied);
             // A collection was dropped concurrently, so try again.
@@ -495,8 +496,10 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                             ? interval
                             : interval.minusNanos(System.nanoTime() - intervalStartNanos);
             if (!remaining.isPositive()) {
+                backlog = backlog.plusInterval();
+                long fixedBytes = file.writtenBytes() + files.fixedCommitBytes();
                 // Trim even when idle, because followers may have advanced or pins expired.
-                request(appliedBytes > 0 ? Action.ALL : Action.TRIM);
+                request(backlog.isDue(fixedBytes) ? Action.ALL : Action.TRIM);
                 remaining = interval;
             }
             tasks.schedule(this::checkInterval, remaining);
@@ -508,7 +511,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private void scheduleBurstCheck() {
         periodBytes = 0;
         burstCheckScheduled =
-                appliedBytes >= bursts.bytesMin()
+                backlog.bytes() >= bursts.bytesMin()
                         && tasks.schedule(this::checkBurst, bursts.period());
     }
 
@@ -520,7 +523,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         boolean allowed = !stalled && !wal.retention().hasLaggingMember() && !isDiskExhausted();
         lock.lock();
         try {
-            if (allowed && !taskActive && bursts.hasEnded(appliedBytes, periodBytes))
+            if (allowed && !taskActive && bursts.hasEnded(backlog.bytes(), periodBytes))
                 request(Action.ALL);
             scheduleBurstCheck();
         } finally {
@@ -533,10 +536,10 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         if (started && !taskActive) taskActive = tasks.execute(this::run);
     }
 
-    private void resetAppliedBytes() {
+    private void resetBacklog() {
         lock.lock();
         try {
-            appliedBytes = 0;
+            backlog = CheckpointBacklog.EMPTY;
         } finally {
             lock.unlock();
         }

@@ -65,6 +65,11 @@ record CombinedFiles(DatasetFiles first, DatasetFiles second) implements Dataset
     }
 
     @Override
+    public long fixedCommitBytes() {
+        return first.fixedCommitBytes() + second.fixedCommitBytes();
+    }
+
+    @Override
     public boolean hasReplacedFiles() {
         return first.hasReplacedFiles() || second.hasReplacedFiles();
     }

@@ -57,11 +57,16 @@ public interface DatasetFiles {
     void markUnavailable(CollectionId id, Lsn flushed, CollectionUnavailableException cause);
 
     /**
-     * Returns whether a merge has replaced files that only a new commit releases. A dataset that
-     * requests a checkpoint after each merge need not report them.
+     * Returns whether a merge, an upload or an expiry has replaced files that only a new commit
+     * releases. A dataset that requests a checkpoint after each merge need not report them.
      */
     default boolean hasReplacedFiles() {
         return false;
+    }
+
+    /** Returns the bytes that a commit rewrites, however little has changed. Does not block. */
+    default long fixedCommitBytes() {
+        return 0;
     }
 
     /** Returns whether the directory of a dropped collection still exists. */

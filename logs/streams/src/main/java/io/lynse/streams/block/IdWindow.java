@@ -5,6 +5,7 @@ import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.SkippedEvents;
+import io.lynse.streams.commit.SavedIds;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class IdWindow {
     /** It is not configurable, because all members must use the same value. */
     public static final int IDS_MAX = 200_000;
 
-    private static final int RECORD_BYTES = EventId.BYTES + Integer.BYTES;
+    private static final int RECORD_BYTES = SavedIds.RECORD_BYTES;
 
     private static final int SPARE_RECORDS_MIN = 64;
 

@@ -80,11 +80,11 @@ public final class StreamTable implements AutoCloseable {
         erasure = manifest == null ? Lsn.NONE : manifest.erasureLsn();
         ids =
                 new IdWindow(
-                        manifest == null ? ByteBuffer.allocate(0) : manifest.eventIds(),
+                        manifest == null ? ByteBuffer.allocate(0) : manifest.eventIds().records(),
                         IdWindow.IDS_MAX);
         contentIds =
                 new IdWindow(
-                        manifest == null ? ByteBuffer.allocate(0) : manifest.contentIds(),
+                        manifest == null ? ByteBuffer.allocate(0) : manifest.contentIds().records(),
                         IdWindow.IDS_MAX);
         if (manifest == null) return;
         logLayout = manifest.logLayout();

@@ -37,6 +37,7 @@ public final class StreamCommit implements AutoCloseable {
         manifestBytes = encoded.length;
         manifestCrc32 = (int) crc.getValue();
         manifest.segments().forEach(segment -> retain(segment.fileName()));
+        manifest.idFiles().forEach(file -> retain(file.fileName()));
     }
 
     /** Takes over the commit that was found on disk. */
@@ -48,7 +49,8 @@ public final class StreamCommit implements AutoCloseable {
     }
 
     /**
-     * Writes a manifest durably. The caller must have fsynced its segments, and must retain them.
+     * Writes a manifest durably. The caller must have fsynced its segments and id files, and must
+     * retain them.
      */
     public static StreamCommit prepare(StreamDirectory directory, StreamManifest manifest)
             throws IOException {
@@ -72,19 +74,23 @@ public final class StreamCommit implements AutoCloseable {
         directory.sync();
     }
 
+    public int manifestBytes() {
+        return manifestBytes;
+    }
+
     public StreamManifest manifest() {
         return manifest;
     }
 
     /**
-     * Returns whether the manifest on disk is still readable and unchanged.
+     * Returns whether the manifest and the id files on disk are still readable and unchanged.
      *
      * @throws IOException if the process has no free file descriptors
      */
     public static boolean isIntact(StreamDirectory directory, StreamManifest manifest)
             throws IOException {
         try {
-            return directory.readManifest(manifest.generation()).equals(manifest);
+            return directory.readManifest(manifest.generation(), _ -> false).equals(manifest);
         } catch (IOException unreadable) {
             if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)) throw unreadable;
             return false;
@@ -144,6 +150,11 @@ public final class StreamCommit implements AutoCloseable {
             files.add(
                     new CheckpointFile(
                             prefix + segment.fileName(), file.bytes(), file.bytes(), file.crc32()));
+        }
+        for (SavedIds.IdFile file : manifest.idFiles()) {
+            files.add(
+                    new CheckpointFile(
+                            prefix + file.fileName(), file.bytes(), file.bytes(), file.crc32()));
         }
         return files;
     }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,13 +61,18 @@ public final class StreamDirectory implements AutoCloseable {
 
     /** Returns the manifest with the highest generation, or null if there is none. */
     public @Nullable StreamManifest readLastManifest() throws IOException {
-        long generation = list().stream().mapToLong(StreamDirectory::generationOf).max().orElse(0);
-        return generation == 0 ? null : readManifest(generation);
+        return readLastManifest(_ -> false);
     }
 
-    StreamManifest readManifest(long generation) throws IOException {
+    /** Like {@link #readLastManifest()}, but empties an id window if one of its files is lost. */
+    public @Nullable StreamManifest readLastManifest(Predicate<String> isLost) throws IOException {
+        long generation = list().stream().mapToLong(StreamDirectory::generationOf).max().orElse(0);
+        return generation == 0 ? null : readManifest(generation, isLost);
+    }
+
+    StreamManifest readManifest(long generation, Predicate<String> isLost) throws IOException {
         Path file = resolve(manifestName(generation));
-        StreamManifest manifest = StreamManifest.decode(Files.readAllBytes(file), file);
+        StreamManifest manifest = StreamManifest.decode(Files.readAllBytes(file), file, isLost);
         if (manifest.generation() != generation) {
             throw new IOException(
                     "the manifest " + file + " has the generation " + manifest.generation());

@@ -14,13 +14,13 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +28,10 @@ import java.util.stream.Stream;
  * length as an int.
  *
  * <pre>
- * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] [id byte] erasureLsn
- *            [content id byte] crc32c(int)
+ * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] ids erasureLsn ids
+ *            crc32c(int)
+ * ids      = [byte of the tail] [id file]
+ * id file  = id bytes(int) crc32(int) liveBytes(int)
  * stream   = name(length as a short, then ASCII) [block]
  * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
  *            [deleted]
@@ -38,26 +40,25 @@ import java.util.stream.Stream;
  * deleted  = lsn rawBytes eventHash [distance or length of a run]
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 4 has no content ids,
- * version 3 also has no erasure LSN and no deleted events, version 2 also has no ids, and version 1
- * also has no object lists. The lowest sufficient version is written, so that older builds can open
- * the manifest.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 5 has no id files,
+ * version 4 also has no content ids, version 3 also has no erasure LSN and no deleted events,
+ * version 2 also has no ids, and version 1 also has no object lists. The lowest sufficient version
+ * is written, so that older builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
- * @param eventIds the remaining bytes are the records that {@code IdWindow} describes
- * @param contentIds the same for the window of content ids
+ * @param eventIds the window of the ids that senders give
+ * @param contentIds the window of content ids
  * @param erasureLsn the last entry that deleted events or dropped a stream, or {@link Lsn#NONE}
- * @param logLayout whether segments may have the formats of {@link
- *     io.lynse.model.FormatLevel#LOG_LAYOUT}. Version 6 records this, and has the fields of version
- *     5.
+ * @param logLayout whether files may have the formats of {@link
+ *     io.lynse.model.FormatLevel#LOG_LAYOUT}. Version 6 records this.
  */
 public record StreamManifest(
         long generation,
         Lsn lsn,
         long lastSequence,
         List<ListedStream> streams,
-        ByteBuffer eventIds,
-        ByteBuffer contentIds,
+        SavedIds eventIds,
+        SavedIds contentIds,
         Lsn erasureLsn,
         boolean logLayout) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
@@ -104,15 +105,21 @@ public record StreamManifest(
         return blocks().flatMap(block -> block.segments.stream()).toList();
     }
 
+    List<SavedIds.IdFile> idFiles() {
+        return Stream.concat(eventIds.files().stream(), contentIds.files().stream()).toList();
+    }
+
     byte[] encode() throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.write(MAGIC);
         boolean hasRemote = blocks().anyMatch(block -> !block.objects.isEmpty());
         int version =
-                eventIds.hasRemaining() ? VERSION_IDS : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
+                eventIds.records().hasRemaining()
+                        ? VERSION_IDS
+                        : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
         if (!erasureLsn.equals(Lsn.NONE)) version = VERSION_ERASURE;
-        if (contentIds.hasRemaining()) version = VERSION_CONTENT_IDS;
+        if (contentIds.records().hasRemaining()) version = VERSION_CONTENT_IDS;
         if (logLayout) version = VERSION_LOG_LAYOUT;
         out.writeInt(version);
         out.writeLong(generation);
@@ -127,16 +134,11 @@ public record StreamManifest(
                 if (version >= VERSION_ERASURE) write(block.deleted, out);
             }
         }
-        if (version >= VERSION_IDS) write(eventIds, out);
+        if (version >= VERSION_IDS) eventIds.writeTo(out, logLayout);
         if (version >= VERSION_ERASURE) out.writeLong(erasureLsn.value());
-        if (version >= VERSION_CONTENT_IDS) write(contentIds, out);
+        if (version >= VERSION_CONTENT_IDS) contentIds.writeTo(out, logLayout);
         out.writeInt(Checksums.crc32c(bytes.toByteArray(), 0, bytes.size()));
         return bytes.toByteArray();
-    }
-
-    private static void write(ByteBuffer ids, DataOutputStream out) throws IOException {
-        out.writeInt(ids.remaining());
-        Channels.newChannel(out).write(ids.duplicate());
     }
 
     private static void write(List<DeletedEvents> deleted, DataOutputStream out)
@@ -172,10 +174,14 @@ public record StreamManifest(
     }
 
     /**
-     * @throws IOException if the bytes are corrupt
+     * Decodes a manifest, and reads its id files.
+     *
+     * @param isLost see {@link SavedIds#readFrom}
+     * @throws IOException if the bytes or an id file are corrupt
      * @throws StorageOpenException if a newer version of Lynse wrote them
      */
-    static StreamManifest decode(byte[] bytes, Path file) throws IOException {
+    static StreamManifest decode(byte[] bytes, Path file, Predicate<String> isLost)
+            throws IOException {
         int end = bytes.length - Integer.BYTES;
         if (end < MAGIC.length
                 || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
@@ -206,18 +212,18 @@ public record StreamManifest(
             for (int count = in.readInt(); count > 0; count--) blocks.add(readBlock(in, version));
             streams.add(new ListedStream(name, blocks));
         }
-        byte[] ids = in.readNBytes(version >= VERSION_IDS ? in.readInt() : 0);
+        boolean logLayout = version >= VERSION_LOG_LAYOUT;
+        SavedIds ids =
+                version >= VERSION_IDS
+                        ? SavedIds.readFrom(in, logLayout, file, isLost)
+                        : SavedIds.EMPTY;
         Lsn erasureLsn = version >= VERSION_ERASURE ? new Lsn(in.readLong()) : Lsn.NONE;
-        byte[] contentIds = in.readNBytes(version >= VERSION_CONTENT_IDS ? in.readInt() : 0);
+        SavedIds contentIds =
+                version >= VERSION_CONTENT_IDS
+                        ? SavedIds.readFrom(in, logLayout, file, isLost)
+                        : SavedIds.EMPTY;
         return new StreamManifest(
-                generation,
-                lsn,
-                lastSequence,
-                streams,
-                ByteBuffer.wrap(ids),
-                ByteBuffer.wrap(contentIds),
-                erasureLsn,
-                version >= VERSION_LOG_LAYOUT);
+                generation, lsn, lastSequence, streams, ids, contentIds, erasureLsn, logLayout);
     }
 
     private static ListedBlock readBlock(DataInputStream in, int version) throws IOException {

@@ -32,6 +32,7 @@ import io.lynse.wire.v1.PurgeVectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ class FinalizeUpgradeIT {
     @TempDir Path directory;
     @TempDir Path bucket;
     private int databases;
+    private int logBackups;
 
     @Test
     void aStandaloneNodeAndItsRestoreHoldTheirFormats() throws IOException {
@@ -69,6 +71,19 @@ class FinalizeUpgradeIT {
         }
         try (Server restarted = node("b", store())) {
             assertThat(restarted.api().metric("lynse_upgrade_finalized")).isOne();
+        }
+    }
+
+    @Test
+    void aRestoreOfTheLogLayoutIsFinalized() throws IOException {
+        try (Server fresh = node("a", store())) {
+            assertThat(commitsLogLayout(fresh.api())).isTrue();
+            new Commands(fresh.api()).run("backup", "create", "db1");
+        }
+        try (Server restored = node("b", restore())) {
+            await().atMost(Server.TIMEOUT)
+                    .until(() -> restored.api().get("/readyz").status() == 200);
+            assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
     }
 
@@ -194,6 +209,7 @@ class FinalizeUpgradeIT {
         assertThat(new Commands(server.api()).errorOf("erase", "db1/c", "--yes"))
                 .contains("finalize-upgrade");
         assertThat(storedOfTwoPushes(server.api(), word)).isEqualTo(2);
+        assertThat(commitsLogLayout(server.api())).as("log layout").isFalse();
         assertThat(server.api().metric("lynse_upgrade_finalized")).isZero();
         assertThat(new Commands(server.api()).run("status")).contains(PENDING);
     }
@@ -206,6 +222,7 @@ class FinalizeUpgradeIT {
         await().atMost(Server.TIMEOUT).until(() -> uploadsPacks(api));
         assertThat(mergesBatches(server)).isTrue();
         assertThat(storedOfTwoPushes(api, "finalized")).isOne();
+        await().atMost(Server.TIMEOUT).until(() -> commitsLogLayout(api));
         assertThat(lynse.run("status")).contains("can run: 0.6.0").doesNotContain(PENDING);
         await().atMost(Server.TIMEOUT)
                 .until(
@@ -224,6 +241,26 @@ class FinalizeUpgradeIT {
         return reader.clusterIds().stream()
                 .flatMap(reader::backupManifests)
                 .anyMatch(StoredManifest::hasPacks);
+    }
+
+    /** Pushes an event, and returns whether a backup then has a stream manifest of version 6. */
+    private boolean commitsLogLayout(Api api) throws IOException {
+        String name = "logs" + ++logBackups;
+        storedOfTwoPushes(api, name);
+        new Commands(api).run("backup", "create", name);
+        var store = new DirectoryObjectStore(bucket);
+        var reader = new BucketReader(store);
+        for (StoredManifest.ManifestFile each :
+                reader.clusterIds().stream()
+                        .flatMap(reader::backupManifests)
+                        .flatMap(manifest -> manifest.files().stream())
+                        .toList()) {
+            if (!each.file().path().contains("manifest_")) continue;
+            try (var version = new DataInputStream(store.get(each.key(), 8, 4))) {
+                if (version.readInt() == 6) return true;
+            }
+        }
+        return false;
     }
 
     private static boolean mergesBatches(Server server) {
