@@ -140,9 +140,6 @@ class ClusteredSegmentsIT {
         push(new Random(1), 250 * pods, pods, 0);
         flush();
         upload();
-        stream.restart(RemoteStream.CACHE_BYTES);
-        assertThat(count("{app=`absent`}")).isZero();
-        assertThat(stream.store.gets).as("requests beside a local index").isEmpty();
 
         // Without a cache, each opened chunk is one request. Each of two threads can read the
         // table.
@@ -153,6 +150,17 @@ class ClusteredSegmentsIT {
         assertThat(newest("{k8s_pod=`pod7x`}"))
                 .isEqualTo(lines(event -> event.pod == 7).reversed());
         assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(6);
+    }
+
+    @Test
+    void theLocalIndexHasTheLabelTable() {
+        stream.node.dataset().enableLogLayout();
+        push(new Random(1), 50_000, 200, 0);
+        upload();
+        stream.restart(RemoteStream.CACHE_BYTES);
+
+        assertThat(count("{app=~`absent.*`}")).isZero();
+        assertThat(stream.store.gets).isEmpty();
     }
 
     @Test
