@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Erasure;
+import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
@@ -31,10 +32,11 @@ final class ObsoleteFiles {
         Lsn upTo = table.erasureLsn();
         if (upTo.equals(Lsn.NONE)) return Erasure.NONE;
         if (!upTo.equals(listedAfter) || !obsolete.isEmpty()) {
+            if (!table.blocks(BlockTotals::hasDeletions).stream().allMatch(EventBlock::isRemote))
+                return new Erasure(upTo, Erasure.Phase.REWRITING);
             List<EventBlock> blocks = table.blocks();
             // Checked last, because closing the table empties it.
-            if (blocks.stream().anyMatch(block -> !block.isRemote() && !block.deleted().isEmpty())
-                    || table.isClosed()) return new Erasure(upTo, Erasure.Phase.REWRITING);
+            if (table.isClosed()) return new Erasure(upTo, Erasure.Phase.REWRITING);
             Set<String> unused = directory.referencedSegments();
             for (EventBlock block : blocks) {
                 for (StoredSegment segment : block.segments())

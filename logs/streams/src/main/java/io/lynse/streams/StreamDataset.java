@@ -22,6 +22,7 @@ import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StreamSnapshot;
@@ -191,7 +192,8 @@ public final class StreamDataset implements Dataset, EventSource {
         if (commits.isPostponed() && availability.unavailableReason() == null)
             requestCheckpoint.run();
         // A rewrite may have failed, or may have waited for disk space.
-        if (table.blocks().stream().anyMatch(StreamMerger::needsRewrite)) merger.request();
+        if (table.blocks(BlockTotals::hasDeletions).stream().anyMatch(StreamMerger::needsRewrite))
+            merger.request();
         retries.schedule(this::retryPostponedCommit, COMMIT_RETRY);
     }
 
@@ -251,30 +253,25 @@ public final class StreamDataset implements Dataset, EventSource {
 
     /** Returns the number of sealed blocks that are not in the object store. */
     public int pendingBlocks() {
-        return (int) table.blocks().stream().filter(StreamDataset::isPending).count();
-    }
-
-    private static boolean isPending(EventBlock block) {
-        return block.sealed() && !block.isRemote();
+        return table.totals().pendingBlocks();
     }
 
     public boolean hasRemoteBlocks() {
-        return table.blocks().stream().anyMatch(EventBlock::isRemote);
+        return table.totals().hasRemoteBlocks();
     }
 
     /** Returns whether the first event of an open block arrived at or before the given time. */
     public boolean hasBlockOpenSince(long arrivalMillis) {
-        return table.blocks().stream()
-                .anyMatch(block -> !block.sealed() && block.firstArrivalMillis() <= arrivalMillis);
+        return table.blocks(BlockTotals::hasOpenBlocks).stream()
+                .anyMatch(block -> block.firstArrivalMillis() <= arrivalMillis);
     }
 
     /** Returns the blocks that can be uploaded now, oldest first. */
     public List<BlockUpload> readyUploads() {
         if (availability.unavailableReason() != null) return List.of();
         var uploads = new ArrayList<BlockUpload>();
-        for (EventBlock block : table.blocks()) {
-            if (!isPending(block) || !block.buffer().isEmpty() || block.corruption() != null)
-                continue;
+        for (EventBlock block : table.blocks(totals -> totals.pendingBlocks() > 0)) {
+            if (!block.buffer().isEmpty() || block.corruption() != null) continue;
             if (block.deleted().isEmpty() && merger.isDone(block)) {
                 uploads.add(new BlockUpload(directory, block));
             } else {
@@ -288,8 +285,8 @@ public final class StreamDataset implements Dataset, EventSource {
     /** Returns the remote blocks that have deleted events. */
     public List<BlockRewrite> readyRewrites() {
         if (availability.unavailableReason() != null) return List.of();
-        return table.blocks().stream()
-                .filter(block -> block.isRemote() && !block.deleted().isEmpty())
+        return table.blocks(BlockTotals::hasDeletions).stream()
+                .filter(EventBlock::isRemote)
                 .map(block -> new BlockRewrite(directory, output, block))
                 .toList();
     }
@@ -534,6 +531,7 @@ public final class StreamDataset implements Dataset, EventSource {
     /** Returns the streams that have a corrupt segment, each with the reason. */
     public SortedMap<String, String> corruptStreams() {
         var reasons = new TreeMap<String, String>();
+        if (!directory.hasCorruptFiles()) return reasons;
         for (EventBlock block : table.blocks()) {
             String reason = block.corruption();
             if (reason != null) reasons.putIfAbsent(block.stream(), reason);

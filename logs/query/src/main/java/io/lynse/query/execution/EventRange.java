@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
@@ -38,6 +39,13 @@ record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long
     /** Returns whether all events of the chunk are in this range. */
     boolean contains(EventChunk chunk) {
         return containsTimes(chunk) && containsSequences(chunk);
+    }
+
+    boolean contains(ChunkTree.Extent extent) {
+        return extent.minTimeNanos() >= minTimeNanos
+                && extent.maxTimeNanos() <= maxTimeNanos
+                && extent.firstSequence() > afterSequence
+                && extent.lastSequence() <= lastSequence;
     }
 
     private boolean containsTimes(EventChunk chunk) {

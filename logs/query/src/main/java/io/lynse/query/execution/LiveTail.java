@@ -173,7 +173,13 @@ final class LiveTail implements TailSession {
     private Collection<Map<String, Object>> readStored(ShardCalls calls, QueryBudget budget) {
         var scan =
                 new MergedScan(
-                        calls, scope, true, RowOrder.NEWEST_FIRST, budget, memory.bytesMax());
+                        calls,
+                        scope,
+                        true,
+                        RowOrder.NEWEST_FIRST,
+                        /* resumesCheaply= */ true,
+                        budget,
+                        memory.bytesMax());
         var oldestFirst = new ArrayDeque<Map<String, Object>>();
         scan.run(
                 catchUpCount,

@@ -14,8 +14,16 @@ import java.util.function.Predicate;
 /**
  * Merges the pages of all shards into one ordered sequence of rows. It holds one page per shard,
  * and fetches a shard's next page when the merge needs it. Not thread-safe.
+ *
+ * <p>If a shard can resume its scan cheaply, a page has twice the rows that the shard is expected
+ * to contribute. The first page assumes equal shares, and later pages assume the share so far. A
+ * shard that has all matches therefore gets one more request.
  */
 final class MergedScan {
+    /** Covers the variance of small shares. */
+    private static final int SPARE_ROWS = 16;
+
+    private final boolean resumesCheaply;
     private final ShardCalls calls;
     private final ShardRequest.Scope scope;
     private final boolean catchUp;
@@ -31,6 +39,7 @@ final class MergedScan {
         final QueryShard shard;
         ResultPage page;
         ResultPage.Entry current;
+        long mergedRows;
 
         Cursor(QueryShard shard, ResultPage page) {
             this.shard = shard;
@@ -40,6 +49,7 @@ final class MergedScan {
     }
 
     /**
+     * @param resumesCheaply whether a later page skips the chunks of the earlier pages
      * @param memoryBytesMax the coordinator's budget, which the pages of several queries share
      */
     MergedScan(
@@ -47,11 +57,13 @@ final class MergedScan {
             ShardRequest.Scope scope,
             boolean catchUp,
             RowOrder order,
+            boolean resumesCheaply,
             QueryBudget budget,
             long memoryBytesMax) {
         this.calls = calls;
         this.scope = scope;
         this.catchUp = catchUp;
+        this.resumesCheaply = resumesCheaply;
         this.budget = budget;
         long share = memoryBytesMax / 16 / Math.max(1, calls.shards().size());
         pageBytesMax = Math.clamp(share, 1, ShardRequest.PageSize.BYTES_MAX);
@@ -67,8 +79,9 @@ final class MergedScan {
      * @param countMax each shard counts its matches at least up to this number
      */
     void run(long rowsMax, long countMax, Predicate<Map<String, Object>> consumer) {
+        ShardRequest.PageSize first = pageSize(rowsMax, 1.0 / Math.max(1, calls.shards().size()));
         calls.callAll(
-                new ShardRequest.Page(scope, catchUp, pageSize(rowsMax), countMax, null, 0),
+                new ShardRequest.Page(scope, catchUp, first, countMax, null, 0),
                 this::addFirstPage);
         long remaining = rowsMax;
         while (remaining > 0 && !cursors.isEmpty()) {
@@ -76,7 +89,10 @@ final class MergedScan {
             Cursor cursor = cursors.remove();
             if (!consumer.test(cursor.current.fields())) return;
             remaining--;
-            if (remaining > 0 && advance(cursor, remaining)) cursors.add(cursor);
+            cursor.mergedRows++;
+            double share =
+                    cursors.isEmpty() ? 1 : (double) cursor.mergedRows / (rowsMax - remaining);
+            if (remaining > 0 && advance(cursor, remaining, share)) cursors.add(cursor);
         }
     }
 
@@ -93,7 +109,7 @@ final class MergedScan {
     }
 
     /** Moves to the shard's next row. Returns false if there is none. */
-    private boolean advance(Cursor cursor, long rowsMax) {
+    private boolean advance(Cursor cursor, long rowsMax, double share) {
         if (cursor.current.chargedBytes() > 0) budget.release(cursor.current.chargedBytes());
         if (!cursor.page.hasNext()) {
             budget.release(cursor.page.encodedBytes());
@@ -103,7 +119,7 @@ final class MergedScan {
                     new ShardRequest.Page(
                             scope,
                             catchUp,
-                            pageSize(rowsMax),
+                            pageSize(rowsMax, share),
                             0,
                             cursor.current.position(),
                             cursor.page.header().lastSequence());
@@ -118,9 +134,13 @@ final class MergedScan {
         return true;
     }
 
-    private ShardRequest.PageSize pageSize(long rowsMax) {
+    private ShardRequest.PageSize pageSize(long rowsMax, double share) {
+        long rows =
+                resumesCheaply
+                        ? Math.min(rowsMax, (long) (2 * share * rowsMax + SPARE_ROWS))
+                        : rowsMax;
         return new ShardRequest.PageSize(
-                Math.clamp(rowsMax, 0, ShardRequest.PageSize.ROWS_MAX), pageBytesMax);
+                Math.clamp(rows, 0, ShardRequest.PageSize.ROWS_MAX), pageBytesMax);
     }
 
     long scanned() {

@@ -8,7 +8,10 @@ import io.lynse.query.plan.RowOrder;
 import io.lynse.query.plan.RowPosition;
 import io.lynse.query.plan.ShardStep;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.transform.EventSelection;
 import io.lynse.query.transform.LabelPruning;
 
@@ -18,13 +21,15 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Finds one page of rows on a shard. The first pass selects positions, and reads only the columns
  * that the filters and the order need. {@link PageRows} then reads the fields of the selected rows.
  *
  * <p>If the order follows the rank (the time or the sequence number), chunks are visited by their
- * first rank. Once the page is full, the remaining chunks are only counted, or skipped.
+ * first rank. Once the page is full, the remaining chunks are only counted, or skipped. The {@link
+ * ChunkQueue} does not open a segment that is skipped.
  */
 final class PageScan {
     /** The candidates that a thread collects before it takes the lock of the page. */
@@ -72,14 +77,17 @@ final class PageScan {
     }
 
     /** Returns the encoded page. */
-    byte[] run(List<StreamChunk> chunks, ScanThreads threads) {
-        List<StreamChunk> ordered = withoutRuledOut(chunks);
-        if (after != null) ordered.removeIf(each -> precedes(lastRank(each.chunk()), after.rank()));
-        ordered.sort(
-                (a, b) -> direction * Long.compare(firstRank(a.chunk()), firstRank(b.chunk())));
-        PageRows page =
-                threads.<StreamChunk, PageRows>forEach(
-                        ordered, budget, () -> this::visit, this::startPage);
+    byte[] run(EventSnapshot snapshot, Predicate<String> streams, ScanThreads threads) {
+        var queue = new ChunkQueue(snapshot, streams, range, this::compare);
+        boolean readsAll = direction == 0 || (countMax == Long.MAX_VALUE && !selection.keepsAll());
+        while (!queue.isEmpty()) {
+            List<StreamChunk> chunks =
+                    threads.call(
+                            budget,
+                            () -> queue.next(readsAll, this::trySkipNode, this::trySkipChunk));
+            threads.<StreamChunk>forEach(chunks, budget, () -> this::visit);
+        }
+        PageRows page = threads.call(budget, this::startPage);
         List<byte[]> rows = page.read(threads);
         boolean hasMore =
                 page.selectedCount() == size.rowsMax() || rows.size() < page.selectedCount();
@@ -88,18 +96,44 @@ final class PageScan {
                 rows);
     }
 
+    /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
+    private int compare(Extent left, Extent right) {
+        int byRank = direction * Long.compare(firstRank(left), firstRank(right));
+        return byRank != 0 ? byRank : Long.compare(left.firstSequence(), right.firstSequence());
+    }
+
+    /** Returns true, and counts the node's events, if the page needs none of its chunks. */
+    private boolean trySkipNode(ChunkTree node) {
+        Extent extent = node.extent();
+        if (isBeforePage(extent)) return true;
+        if (mayAddRows(extent)) return false;
+        if (after != null) return true;
+        boolean counts = matches.get() < countMax;
+        // A segment at the far end of the range is not opened only for the number of scanned
+        // events.
+        if (!range.contains(extent))
+            return !counts && size.rowsMax() > 0 && node instanceof ChunkTree.Leaf;
+        if (counts && !selection.keepsAll()) return false;
+        scanned.addAndGet(extent.events());
+        if (counts) matches.addAndGet(extent.events());
+        return true;
+    }
+
     /** Probing a filter in memory costs less than sorting the chunk and passing it to a thread. */
-    private List<StreamChunk> withoutRuledOut(List<StreamChunk> chunks) {
-        var remaining = new ArrayList<StreamChunk>();
-        long skippedEvents = 0;
-        for (StreamChunk each : chunks) {
-            EventChunk chunk = each.chunk();
-            if (selection.rulesOutInMemory(chunk) && range.contains(chunk))
-                skippedEvents += chunk.size();
-            else remaining.add(each);
-        }
-        if (after == null) scanned.addAndGet(skippedEvents);
-        return remaining;
+    private boolean trySkipChunk(EventChunk chunk) {
+        if (isBeforePage(Extent.of(chunk))) return true;
+        if (!selection.rulesOutInMemory(chunk) || !range.contains(chunk)) return false;
+        if (after == null) scanned.addAndGet(chunk.size());
+        return true;
+    }
+
+    private boolean isBeforePage(Extent extent) {
+        return after != null && precedes(lastRank(extent), after.rank());
+    }
+
+    private boolean mayAddRows(Extent extent) {
+        RowPosition bound = candidates.bound();
+        return size.rowsMax() > 0 && (bound == null || !precedes(bound.rank(), firstRank(extent)));
     }
 
     private PageRows startPage() {
@@ -113,9 +147,7 @@ final class PageScan {
 
     private void visit(StreamChunk source) {
         EventChunk chunk = source.chunk();
-        RowPosition bound = candidates.bound();
-        boolean collects =
-                size.rowsMax() > 0 && (bound == null || !precedes(bound.rank(), firstRank(chunk)));
+        boolean collects = mayAddRows(Extent.of(chunk));
         boolean counts = matches.get() < countMax;
         if (!collects && after != null) return;
         if (!collects && range.contains(chunk) && (!counts || selection.keepsAll())) {
@@ -201,13 +233,13 @@ final class PageScan {
         return order.byArrival() ? reader.sequence(row) : reader.timesNanos()[row];
     }
 
-    private long firstRank(EventChunk chunk) {
-        if (order.byArrival()) return chunk.firstSequence();
-        return direction < 0 ? chunk.maxTimeNanos() : chunk.minTimeNanos();
+    private long firstRank(Extent extent) {
+        if (order.byArrival()) return extent.firstSequence();
+        return direction < 0 ? extent.maxTimeNanos() : extent.minTimeNanos();
     }
 
-    private long lastRank(EventChunk chunk) {
-        if (order.byArrival()) return chunk.lastSequence();
-        return direction < 0 ? chunk.minTimeNanos() : chunk.maxTimeNanos();
+    private long lastRank(Extent extent) {
+        if (order.byArrival()) return extent.lastSequence();
+        return direction < 0 ? extent.minTimeNanos() : extent.maxTimeNanos();
     }
 }

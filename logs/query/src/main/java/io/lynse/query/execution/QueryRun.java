@@ -124,6 +124,8 @@ final class QueryRun {
                                 prepared.scope,
                                 false,
                                 scan.order(),
+                                scan.distinctFields().isEmpty()
+                                        && scan.order().rankDirection(plan.selection()) != 0,
                                 budget,
                                 budget.bytesMax());
                 countedRows = scan(merged, plan, rowsMax, pipeline);

@@ -4,6 +4,7 @@ import io.lynse.error.LynseException;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
+import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.LostBlock;
@@ -50,6 +51,14 @@ record ScopedSnapshot(EventSnapshot all, NamePatterns visible) implements EventS
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
         return visible.matches(stream)
                 ? all.chunks(stream, minTimeNanos, maxTimeNanos, afterSequence)
+                : List.of();
+    }
+
+    @Override
+    public List<ChunkTree> chunkTrees(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        return visible.matches(stream)
+                ? all.chunkTrees(stream, minTimeNanos, maxTimeNanos, afterSequence)
                 : List.of();
     }
 

@@ -268,7 +268,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         EventRange range = EventRange.of(page.scope(), lastSequence);
         var scan =
                 new PageScan(plan, range, page.after(), fit(page.size()), page.countMax(), budget);
-        return run(scan, range.chunks(snapshot, plan::readsStream));
+        return run(scan, snapshot, plan);
     }
 
     private byte[] live(ShardRequest.Live live, EventSnapshot snapshot, QueryBudget budget) {
@@ -276,7 +276,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         long last = Math.min(snapshot.lastSequence(), live.afterSequence() + LIVE_EVENTS_MAX);
         var range = new EventRange(Long.MIN_VALUE, Long.MAX_VALUE, live.afterSequence(), last);
         var scan = new PageScan(plan, range, null, fit(live.size()), 0, budget);
-        return run(scan, range.chunks(snapshot, plan::readsStream));
+        return run(scan, snapshot, plan);
     }
 
     /** Reduces a page so that several fit into this node's memory budget. */
@@ -286,8 +286,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
                 Math.min(size.bytesMax(), pageBytesMax));
     }
 
-    private byte[] run(PageScan scan, List<StreamChunk> chunks) {
-        byte[] response = scan.run(chunks, threads);
+    private byte[] run(PageScan scan, EventSnapshot snapshot, QueryPlan plan) {
+        byte[] response = scan.run(snapshot, plan::readsStream, threads);
         scannedEvents.add(scan.scanned());
         return response;
     }

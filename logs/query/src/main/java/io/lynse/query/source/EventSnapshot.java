@@ -52,6 +52,19 @@ public interface EventSnapshot extends AutoCloseable {
     List<EventChunk> chunks(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence);
 
+    /**
+     * Is like {@link #chunks}, but reads no index yet. The default suits a source without files.
+     */
+    default List<ChunkTree> chunkTrees(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        return chunks(stream, minTimeNanos, maxTimeNanos, afterSequence).stream()
+                .<ChunkTree>map(
+                        chunk ->
+                                new ChunkTree.Leaf(
+                                        ChunkTree.Extent.of(chunk), () -> () -> List.of(chunk)))
+                .toList();
+    }
+
     /** Returns the block whose loss has caused the failure of a read, or null for another cause. */
     default @Nullable LostBlock lostBlockOf(LynseException failure) {
         return null;
@@ -64,8 +77,8 @@ public interface EventSnapshot extends AutoCloseable {
     }
 
     /**
-     * Returns a snapshot without some blocks. The caller must close it, and must not cache its
-     * results.
+     * Returns a snapshot without some blocks. The caller must close it before this one, and must
+     * not cache its results.
      *
      * @param blocks their first sequence numbers
      */

@@ -2,6 +2,7 @@ package io.lynse.streams.block;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.source.BatchChunk;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.remote.RemoteSegment;
@@ -244,19 +245,33 @@ public record EventBlock(
     /** Returns the number of events that are not deleted. */
     public long events() {
         long events = bufferedEvents();
-        for (SegmentDescription file : descriptions())
-            events +=
-                    file.events()
-                            - DeletedEvents.count(
-                                    deleted, file.firstSequence(), file.lastSequence());
+        for (SegmentDescription file : descriptions()) events += extentOf(file).events();
         return events;
+    }
+
+    Extent extentOf(SegmentDescription file) {
+        long hidden = DeletedEvents.count(deleted, file.firstSequence(), file.lastSequence());
+        return new Extent(
+                file.events() - hidden,
+                file.minTimeNanos(),
+                file.maxTimeNanos(),
+                file.firstSequence(),
+                file.lastSequence());
+    }
+
+    Extent bufferExtent() {
+        return new Extent(
+                bufferedEvents(),
+                buffer.minTimeNanos(),
+                buffer.maxTimeNanos(),
+                buffer.firstSequence(),
+                buffer.lastSequence());
     }
 
     long bufferedEvents() {
         if (deleted.isEmpty() || buffer.isEmpty()) return buffer.events();
         return buffer.events()
-                - DeletedEvents.count(
-                        deleted, buffer.batches().getFirst().firstSequence(), Long.MAX_VALUE);
+                - DeletedEvents.count(deleted, buffer.firstSequence(), Long.MAX_VALUE);
     }
 
     /**

@@ -28,6 +28,7 @@ public final class EventBuffer {
 
     private final @Nullable EventBuffer older;
     private final BatchChunk.@Nullable Numbered newest;
+    private final long firstSequence;
     private final long events;
     private final long heapBytes;
     private final long minTimeNanos;
@@ -36,6 +37,7 @@ public final class EventBuffer {
     private EventBuffer() {
         older = null;
         newest = null;
+        firstSequence = Long.MAX_VALUE;
         events = 0;
         heapBytes = 0;
         minTimeNanos = Long.MAX_VALUE;
@@ -46,6 +48,7 @@ public final class EventBuffer {
         this.older = older;
         this.newest = newest;
         EventBatch batch = newest.batch();
+        firstSequence = Math.min(older.firstSequence, newest.firstSequence());
         events = older.events + batch.count();
         heapBytes = older.heapBytes + heapBytesOf(newest);
         minTimeNanos = Math.min(older.minTimeNanos, batch.minTimeNanos());
@@ -116,6 +119,16 @@ public final class EventBuffer {
 
     long events() {
         return events;
+    }
+
+    long firstSequence() {
+        return firstSequence;
+    }
+
+    long lastSequence() {
+        return newest == null
+                ? Long.MIN_VALUE
+                : newest.firstSequence() + newest.batch().count() - 1;
     }
 
     long minTimeNanos() {

@@ -16,8 +16,9 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A segment of a block. The applied state, snapshots and background tasks each hold a reference.
- * The last release closes the file, which is then deleted unless a commit lists it. Thread-safe.
+ * A segment of a block. The applied state, the {@link SnapshotPins} and background tasks each hold
+ * a reference. The last release closes the file, which is then deleted unless a commit lists it.
+ * Thread-safe.
  */
 public final class StoredSegment {
     private static final Logger log = LoggerFactory.getLogger(StoredSegment.class);
@@ -60,6 +61,7 @@ public final class StoredSegment {
         } catch (IOException failure) {
             corruption = "segment file " + path + " is missing or unreadable: " + failure;
         }
+        if (corruption != null) directory.markCorrupt(listed.fileName());
     }
 
     private void onCorruption(CorruptSegmentException cause) {
@@ -68,6 +70,7 @@ public final class StoredSegment {
 
     public synchronized void markCorrupt(String reason) {
         if (corruption != null) return;
+        directory.markCorrupt(listed.fileName());
         corruption = reason;
         log.atError()
                 .addKeyValue("path", directory.resolve(listed.fileName()))

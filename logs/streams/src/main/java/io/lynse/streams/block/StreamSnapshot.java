@@ -7,17 +7,17 @@ import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
+import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.streams.remote.RemoteSegment;
+import io.lynse.streams.remote.ScanPattern;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.EventHash;
-import io.lynse.streams.segment.MaskedChunk;
-import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SequenceSet;
 import io.lynse.wire.v1.DeleteEvents;
 
@@ -25,17 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -49,7 +45,7 @@ public final class StreamSnapshot implements EventSnapshot {
     private static final int DELETED_RUNS_MAX = 1 << 19;
     private static final int DELETED_RECORDS_MAX = 1000;
 
-    private final SortedMap<String, List<EventBlock>> blocksByStream;
+    private final SortedMap<String, BlockTree> trees;
     private final ByteBuffer eventIds;
     private final ByteBuffer contentIds;
     private final Lsn changedLsn;
@@ -57,10 +53,11 @@ public final class StreamSnapshot implements EventSnapshot {
     private final long lastSequence;
     private final long version;
     private final long revision;
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final Runnable unpin;
 
     StreamSnapshot(
-            SortedMap<String, List<EventBlock>> blocksByStream,
+            SortedMap<String, BlockTree> trees,
+            Runnable unpin,
             ByteBuffer eventIds,
             ByteBuffer contentIds,
             Lsn changedLsn,
@@ -68,7 +65,8 @@ public final class StreamSnapshot implements EventSnapshot {
             long lastSequence,
             long version,
             long revision) {
-        this.blocksByStream = Collections.unmodifiableSortedMap(blocksByStream);
+        this.trees = trees;
+        this.unpin = unpin;
         this.eventIds = eventIds;
         this.contentIds = contentIds;
         this.changedLsn = changedLsn;
@@ -76,16 +74,17 @@ public final class StreamSnapshot implements EventSnapshot {
         this.lastSequence = lastSequence;
         this.version = version;
         this.revision = revision;
-        forEachSegment(StoredSegment::retain);
     }
 
     public static LynseException unavailable(String reason) {
         return new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
     }
 
-    /** Returns the blocks of each stream, oldest first. The caller must not modify the lists. */
+    /** Lists all blocks of each stream, oldest first. */
     public SortedMap<String, List<EventBlock>> blocksByStream() {
-        return blocksByStream;
+        var blocks = new TreeMap<String, List<EventBlock>>();
+        trees.forEach((stream, tree) -> blocks.put(stream, tree.select(_ -> true)));
+        return blocks;
     }
 
     /** Returns the records of the {@link IdWindow} of given ids. */
@@ -125,24 +124,16 @@ public final class StreamSnapshot implements EventSnapshot {
 
     @Override
     public List<StreamSummary> streams() {
-        return blocksByStream.entrySet().stream()
-                .map(each -> summarize(each.getKey(), each.getValue()))
+        return trees.entrySet().stream()
+                .map(each -> each.getValue().totals().summarize(each.getKey()))
                 .toList();
     }
 
     @Override
     public List<StreamSummary> expiring(long arrivedBeforeMillis) {
-        return blocksByStream.entrySet().stream()
-                .map(
-                        each ->
-                                summarize(
-                                        each.getKey(),
-                                        each.getValue().stream()
-                                                .filter(
-                                                        block ->
-                                                                block.lastArrivalMillis()
-                                                                        < arrivedBeforeMillis)
-                                                .toList()))
+        Predicate<BlockTotals> isOld = totals -> totals.oldestArrivalMillis() < arrivedBeforeMillis;
+        return trees.entrySet().stream()
+                .map(each -> summarize(each.getKey(), each.getValue().select(isOld)))
                 .filter(summary -> summary.blocks() > 0)
                 .toList();
     }
@@ -166,85 +157,23 @@ public final class StreamSnapshot implements EventSnapshot {
     }
 
     private static StreamSummary summarize(String name, List<EventBlock> blocks) {
-        long events = 0;
-        long buffered = 0;
-        long rawBytes = 0;
-        long storedBytes = 0;
-        int segments = 0;
-        long minTime = Long.MAX_VALUE;
-        long maxTime = Long.MIN_VALUE;
-        long oldestArrival = Long.MAX_VALUE;
-        for (EventBlock block : blocks) {
-            events += block.events();
-            buffered += block.bufferedEvents();
-            rawBytes += block.rawBytes();
-
-            minTime = Math.min(minTime, block.buffer().minTimeNanos());
-            maxTime = Math.max(maxTime, block.buffer().maxTimeNanos());
-            oldestArrival = Math.min(oldestArrival, block.lastArrivalMillis());
-            for (SegmentDescription file : block.descriptions()) {
-                segments++;
-
-                storedBytes += file.bytes();
-                minTime = Math.min(minTime, file.minTimeNanos());
-                maxTime = Math.max(maxTime, file.maxTimeNanos());
-            }
-        }
-        return new StreamSummary(
-                name,
-                events,
-                buffered,
-                rawBytes,
-                storedBytes,
-                blocks.size(),
-                segments,
-                minTime,
-                maxTime,
-                oldestArrival);
+        return blocks.stream()
+                .map(BlockTotals::of)
+                .reduce(BlockTotals.NONE, BlockTotals::plus)
+                .summarize(name);
     }
 
     @Override
     public List<EventChunk> chunks(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
-        Predicate<SegmentDescription> inRange =
-                file ->
-                        file.lastSequence() > afterSequence
-                                && file.maxTimeNanos() >= minTimeNanos
-                                && file.minTimeNanos() <= maxTimeNanos;
-        var chunks = new ArrayList<EventChunk>();
-        var remote = new ArrayList<RemoteSegment>();
-        var deleted = new ArrayList<DeletedEvents>();
-        for (EventBlock block : blocksByStream.getOrDefault(stream, List.of())) {
-            deleted.addAll(block.deleted());
-            for (RemoteSegment segment : block.remote()) {
-                if (segment.object().description().lastSequence() > afterSequence
-                        && segment.object().overlaps(minTimeNanos, maxTimeNanos))
-                    remote.add(segment);
-            }
-            for (StoredSegment segment : block.segments()) {
-                if (!inRange.test(segment.description())) continue;
-                String corruption = segment.corruption();
-                if (corruption != null) {
-                    throw unavailable(
-                            "stream "
-                                    + stream
-                                    + " cannot be read on this node: "
-                                    + corruption
-                                    + ". A member of a shard group is rebuilt from an intact"
-                                    + " member. On a standalone node, restore the data directory"
-                                    + " from a backup, or query another time range");
-                }
-                chunks.addAll(segment.file().chunks());
-            }
-            chunks.addAll(block.buffer().chunksAfter(afterSequence));
-        }
-        chunks.addAll(0, RemoteSegment.chunks(remote));
-        chunks.removeIf(
-                chunk ->
-                        chunk.lastSequence() <= afterSequence
-                                || chunk.maxTimeNanos() < minTimeNanos
-                                || chunk.minTimeNanos() > maxTimeNanos);
-        return MaskedChunk.mask(chunks, deleted);
+        return ChunkTree.listAll(chunkTrees(stream, minTimeNanos, maxTimeNanos, afterSequence));
+    }
+
+    @Override
+    public List<ChunkTree> chunkTrees(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        return new ChunkSelection(minTimeNanos, maxTimeNanos, afterSequence, new ScanPattern())
+                .nodes(trees.getOrDefault(stream, BlockTree.EMPTY));
     }
 
     @Override
@@ -265,7 +194,7 @@ public final class StreamSnapshot implements EventSnapshot {
     }
 
     private Stream<EventBlock> allBlocks() {
-        return blocksByStream.values().stream().flatMap(List::stream);
+        return trees.values().stream().flatMap(tree -> tree.select(_ -> true).stream());
     }
 
     private Stream<LostBlock> describeLost(Predicate<RemoteSegment> isLost) {
@@ -291,14 +220,12 @@ public final class StreamSnapshot implements EventSnapshot {
 
     @Override
     public EventSnapshot without(Set<Long> blocks) {
-        SortedMap<String, List<EventBlock>> rest =
-                allBlocks()
-                        .filter(block -> !blocks.contains(block.firstSequence()))
-                        .collect(
-                                Collectors.groupingBy(
-                                        EventBlock::stream, TreeMap::new, Collectors.toList()));
+        var rest = new TreeMap<>(trees);
+        for (long block : blocks) rest.replaceAll((_, tree) -> tree.without(block));
+        rest.values().removeIf(BlockTree::isEmpty);
         return new StreamSnapshot(
                 rest,
+                () -> {},
                 eventIds,
                 contentIds,
                 changedLsn,
@@ -312,8 +239,8 @@ public final class StreamSnapshot implements EventSnapshot {
     public boolean acceptsDeletion() {
         long runs = 0;
         long records = 0;
-        for (List<EventBlock> blocks : blocksByStream.values()) {
-            for (EventBlock block : blocks) {
+        for (BlockTree tree : trees.values()) {
+            for (EventBlock block : tree.select(BlockTotals::hasDeletions)) {
                 records += block.deleted().size();
                 for (DeletedEvents each : block.deleted()) runs += each.sequences().runs();
             }
@@ -323,11 +250,12 @@ public final class StreamSnapshot implements EventSnapshot {
 
     @Override
     public DeleteEvents describeDeletion(String stream, List<ChunkMatches> matches) {
-        var byBlock = new TreeMap<Long, BlockTotals>();
-        for (EventBlock block : blocksByStream.getOrDefault(stream, List.of()))
-            byBlock.put(block.firstSequence(), new BlockTotals());
+        var byBlock = new TreeMap<Long, DeletionTotals>();
+        BlockTree tree = trees.getOrDefault(stream, BlockTree.EMPTY);
         for (ChunkMatches match : matches) {
-            BlockTotals totals = byBlock.floorEntry(match.chunk().firstSequence()).getValue();
+            EventBlock block = Objects.requireNonNull(tree.floor(match.chunk().firstSequence()));
+            DeletionTotals totals =
+                    byBlock.computeIfAbsent(block.firstSequence(), _ -> new DeletionTotals());
             SequenceSet selected = SequenceSet.of(match.sequences());
             ChunkEvents.forEach(
                     match.chunk(),
@@ -353,7 +281,7 @@ public final class StreamSnapshot implements EventSnapshot {
         return entry.build();
     }
 
-    private static final class BlockTotals {
+    private static final class DeletionTotals {
         final LongStream.Builder sequences = LongStream.builder();
         long rawBytes;
         long eventHash;
@@ -367,7 +295,7 @@ public final class StreamSnapshot implements EventSnapshot {
     public @Nullable RowChecksum checksum() {
         long events = 0;
         long sum = lastSequence;
-        for (Map.Entry<String, List<EventBlock>> stream : blocksByStream.entrySet()) {
+        for (Map.Entry<String, List<EventBlock>> stream : blocksByStream().entrySet()) {
             var hash = Hashing.xxh3_64().hashStream().putString(stream.getKey());
             for (EventBlock block : stream.getValue()) {
                 if (block.corruption() != null) return null;
@@ -387,14 +315,8 @@ public final class StreamSnapshot implements EventSnapshot {
         return new RowChecksum(events, sum + ids.getValue());
     }
 
-    private void forEachSegment(Consumer<StoredSegment> action) {
-        for (List<EventBlock> blocks : blocksByStream.values()) {
-            for (EventBlock block : blocks) block.segments().forEach(action);
-        }
-    }
-
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) forEachSegment(StoredSegment::release);
+        unpin.run();
     }
 }

@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
  * The applied state of all streams of a replica. The apply thread appends and expires events, and
  * makes blocks remote. Flushes and merges change only where the events are stored. Thread-safe.
  *
- * <p>Each stream is an immutable list of immutable blocks, so a snapshot copies only the map.
+ * <p>Each stream is an immutable {@link BlockTree}, so a snapshot copies only the map, and a search
+ * for blocks runs outside the lock.
  */
 public final class StreamTable implements AutoCloseable {
     public static final int STREAMS_MAX = 1000;
@@ -53,7 +54,8 @@ public final class StreamTable implements AutoCloseable {
 
     private final StreamDirectory directory;
     private final SegmentCache cache;
-    private final NavigableMap<String, List<EventBlock>> streams = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, BlockTree> streams = new ConcurrentSkipListMap<>();
+    private final SnapshotPins pins = new SnapshotPins();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private final IdWindow ids;
@@ -90,11 +92,9 @@ public final class StreamTable implements AutoCloseable {
         logLayout = manifest.logLayout();
         lastSequence = manifest.lastSequence();
         for (StreamManifest.ListedStream stream : manifest.streams()) {
-            streams.put(
-                    stream.name(),
-                    stream.blocks().stream()
-                            .map(block -> EventBlock.open(stream.name(), block, directory, cache))
-                            .toList());
+            streams.put(stream.name(), BlockTree.EMPTY);
+            for (StreamManifest.ListedBlock block : stream.blocks())
+                put(EventBlock.open(stream.name(), block, directory, cache));
         }
     }
 
@@ -157,19 +157,16 @@ public final class StreamTable implements AutoCloseable {
             EventBatch batch = without(each.batch(), skipped.repeated().get(start, end));
             start = end;
             if (batch.count() == 0) continue;
-            var blocks = new ArrayList<>(streams.getOrDefault(each.stream(), List.of()));
-            EventBlock before =
-                    blocks.isEmpty() || blocks.getLast().sealed()
-                            ? EventBlock.empty(each.stream(), lastSequence + 1, arrivalMillis)
-                            : blocks.removeLast();
+            EventBlock before = tree(each.stream()).openBlock();
+            if (before == null)
+                before = EventBlock.empty(each.stream(), lastSequence + 1, arrivalMillis);
             EventBlock after =
                     before.append(
                             new BatchChunk.Numbered(lastSequence + 1, batch),
                             arrivalMillis,
                             blockBytesMax);
-            blocks.add(after);
+            put(after);
             appended.add(after);
-            streams.put(each.stream(), blocks);
             lastSequence += batch.count();
             addBufferedBytes(after.buffer().heapBytes() - before.buffer().heapBytes());
         }
@@ -201,11 +198,9 @@ public final class StreamTable implements AutoCloseable {
         if (oldestOpenArrivalMillis > arrivalMillis) return false;
         boolean sealed = false;
         oldestOpenArrivalMillis = Long.MAX_VALUE;
-        for (List<EventBlock> blocks : List.copyOf(streams.values())) {
-            if (blocks.isEmpty() || blocks.getLast().sealed()) continue;
-            EventBlock open = blocks.getLast();
+        for (EventBlock open : blocks(BlockTotals::hasOpenBlocks)) {
             if (open.firstArrivalMillis() <= arrivalMillis) {
-                replace(open, open.seal());
+                put(open.seal());
                 sealed = true;
             } else {
                 oldestOpenArrivalMillis =
@@ -224,11 +219,11 @@ public final class StreamTable implements AutoCloseable {
             if (local == null) return;
             EventBlock remote = local.withRemote(objects, directory, cache);
             remote.keepIndexes(local.segments(), directory);
-            replace(local, remote);
+            put(remote);
             addBufferedBytes(-local.buffer().heapBytes());
             onEventsChanged(lsn);
         }
-        local.segments().forEach(StoredSegment::release);
+        pins.release(local.segments());
     }
 
     /**
@@ -240,20 +235,17 @@ public final class StreamTable implements AutoCloseable {
      */
     public Set<Long> expire(
             Lsn lsn, Predicate<EventBlock> isExpired, long idsBeforeMillis, Set<Long> toSeal) {
-        List<EventBlock> expired;
+        List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
         synchronized (this) {
-            expired = removeBlocks(isExpired);
+            expired = removeBlocks(expired);
             boolean droppedIds = ids.expire(idsBeforeMillis);
             droppedIds |= contentIds.expire(idsBeforeMillis);
             boolean droppedStreams = removeEmptyStreams(lsn);
             List<EventBlock> open =
-                    blocks().stream()
-                            .filter(
-                                    block ->
-                                            !block.sealed()
-                                                    && toSeal.contains(block.firstSequence()))
+                    blocks(BlockTotals::hasOpenBlocks).stream()
+                            .filter(block -> toSeal.contains(block.firstSequence()))
                             .toList();
-            open.forEach(block -> replace(block, block.seal()));
+            open.forEach(block -> put(block.seal()));
             if (droppedStreams || droppedIds || !expired.isEmpty() || !open.isEmpty())
                 onEventsChanged(lsn);
         }
@@ -268,7 +260,7 @@ public final class StreamTable implements AutoCloseable {
     public Set<Long> drop(Lsn lsn, String stream) {
         List<EventBlock> dropped;
         synchronized (this) {
-            dropped = removeBlocks(block -> block.stream().equals(stream));
+            dropped = removeBlocks(tree(stream).select(_ -> true));
             expiredAhead.remove(stream);
             boolean invalidatedIds = ids.invalidate(stream);
             invalidatedIds |= contentIds.invalidate(stream);
@@ -295,9 +287,9 @@ public final class StreamTable implements AutoCloseable {
      * number of streams as on the other members.
      */
     public Set<Long> expireAhead(Lsn lsn, Predicate<EventBlock> isExpired) {
-        List<EventBlock> expired;
+        List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
         synchronized (this) {
-            expired = removeBlocks(isExpired);
+            expired = removeBlocks(expired);
             expired.forEach(
                     block ->
                             expiredAhead.merge(
@@ -307,16 +299,23 @@ public final class StreamTable implements AutoCloseable {
         return release(expired);
     }
 
-    private List<EventBlock> removeBlocks(Predicate<EventBlock> isExpired) {
+    /** Returns the removed blocks as they were last, because a flush or a merge may have run. */
+    private List<EventBlock> removeBlocks(List<EventBlock> blocks) {
         requireOpen();
-        List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
-        streams.replaceAll((_, blocks) -> blocks.stream().filter(isExpired.negate()).toList());
-        expired.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
-        return expired;
+        var removed = new ArrayList<EventBlock>();
+        for (EventBlock block : blocks) {
+            BlockTree tree = tree(block.stream());
+            EventBlock current = tree.find(block.firstSequence());
+            if (current == null) continue;
+            streams.put(block.stream(), tree.without(block.firstSequence()));
+            addBufferedBytes(-current.buffer().heapBytes());
+            removed.add(current);
+        }
+        return removed;
     }
 
-    private static Set<Long> release(List<EventBlock> expired) {
-        expired.forEach(block -> block.segments().forEach(StoredSegment::release));
+    private Set<Long> release(List<EventBlock> expired) {
+        expired.forEach(block -> pins.release(block.segments()));
         expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
         return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
     }
@@ -333,7 +332,7 @@ public final class StreamTable implements AutoCloseable {
         if (current == null) return;
         segment.retain();
         EventBlock flushed = current.withFlushed(segment);
-        replace(current, flushed);
+        put(flushed);
         addBufferedBytes(flushed.buffer().heapBytes() - current.buffer().heapBytes());
     }
 
@@ -346,8 +345,8 @@ public final class StreamTable implements AutoCloseable {
         EventBlock current = currentIfLocal(block);
         if (current == null) return;
         merged.retain();
-        replace(current, current.withMerged(inputs, merged));
-        inputs.forEach(StoredSegment::release);
+        put(current.withMerged(inputs, merged));
+        pins.release(inputs);
         revision++;
     }
 
@@ -371,15 +370,16 @@ public final class StreamTable implements AutoCloseable {
      */
     public long delete(Lsn lsn, String stream, Map<Long, DeletedEvents> byBlock) {
         var emptied = new ArrayList<EventBlock>();
+        var reduced = new ArrayList<EventBlock>();
         long count = 0;
         synchronized (this) {
             requireOpen();
-            var remaining = new ArrayList<EventBlock>();
-            for (EventBlock block : streams.getOrDefault(stream, List.of())) {
-                DeletedEvents events = byBlock.get(block.firstSequence());
-                EventBlock after = events == null ? block : block.withDeleted(events);
-                if (events != null) count += block.events() - after.events();
-                (events != null && after.events() == 0 ? emptied : remaining).add(after);
+            for (Map.Entry<Long, DeletedEvents> events : byBlock.entrySet()) {
+                EventBlock block = tree(stream).find(events.getKey());
+                if (block == null) continue;
+                EventBlock after = block.withDeleted(events.getValue());
+                count += block.events() - after.events();
+                (after.events() == 0 ? emptied : reduced).add(after);
             }
             // Also if all blocks have expired. A suspended replica expires blocks ahead of this
             // entry, and would ignore every later deletion if its erasure LSN differed.
@@ -387,9 +387,9 @@ public final class StreamTable implements AutoCloseable {
             // A push of deleted events must store them. The window cannot identify their ids.
             contentIds.invalidate(stream);
             if (count == 0) return 0;
-            emptied.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
-            if (remaining.isEmpty() && !expiredAhead.containsKey(stream)) streams.remove(stream);
-            else streams.put(stream, remaining);
+            reduced.forEach(this::put);
+            removeBlocks(emptied);
+            if (tree(stream).isEmpty() && !expiredAhead.containsKey(stream)) streams.remove(stream);
         }
         release(emptied);
         return count;
@@ -404,8 +404,7 @@ public final class StreamTable implements AutoCloseable {
             EventBlock current = currentIfLocal(block);
             if (current == null) return;
             segments.forEach(StoredSegment::retain);
-            replace(
-                    current,
+            put(
                     current.withRewritten(
                             segments,
                             List.of(),
@@ -415,14 +414,14 @@ public final class StreamTable implements AutoCloseable {
             version = VERSIONS.incrementAndGet(); // the time range of the stream may have changed
             revision++;
         }
-        block.segments().forEach(StoredSegment::release);
+        pins.release(block.segments());
     }
 
     /** Replaces the objects of a remote block by ones without the events deleted up to an LSN. */
     public void replaceRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects, Lsn upTo) {
         synchronized (this) {
             requireOpen();
-            replace(block, block.withRewritten(List.of(), objects, directory, cache, upTo));
+            put(block.withRewritten(List.of(), objects, directory, cache, upTo));
             onEventsChanged(lsn);
         }
         block.remote().forEach(RemoteSegment::onExpired);
@@ -431,10 +430,8 @@ public final class StreamTable implements AutoCloseable {
     /** Returns a remote block, or null if it has expired or is local. */
     public synchronized @Nullable EventBlock findRemote(String stream, long firstSequence) {
         requireOpen();
-        return streams.getOrDefault(stream, List.of()).stream()
-                .filter(each -> each.firstSequence() == firstSequence && each.isRemote())
-                .findFirst()
-                .orElse(null);
+        EventBlock block = tree(stream).find(firstSequence);
+        return block != null && block.isRemote() ? block : null;
     }
 
     private @Nullable EventBlock currentIfLocal(EventBlock block) {
@@ -443,23 +440,16 @@ public final class StreamTable implements AutoCloseable {
 
     /** Returns a block without retaining its segments, or null if it has expired or is remote. */
     public synchronized @Nullable EventBlock findLocal(String stream, long firstSequence) {
-        for (EventBlock each : streams.getOrDefault(stream, List.of()).reversed()) {
-            if (each.firstSequence() == firstSequence) return each.isRemote() ? null : each;
-        }
-        return null;
+        EventBlock block = tree(stream).find(firstSequence);
+        return block == null || block.isRemote() ? null : block;
     }
 
-    private void replace(EventBlock before, EventBlock after) {
-        streams.computeIfPresent(
-                before.stream(),
-                (_, blocks) ->
-                        blocks.stream()
-                                .map(
-                                        each ->
-                                                each.firstSequence() == before.firstSequence()
-                                                        ? after
-                                                        : each)
-                                .toList());
+    private BlockTree tree(String stream) {
+        return streams.getOrDefault(stream, BlockTree.EMPTY);
+    }
+
+    private void put(EventBlock block) {
+        streams.put(block.stream(), tree(block.stream()).with(block));
     }
 
     private synchronized void addBufferedBytes(long bytes) {
@@ -490,8 +480,21 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /** Returns all blocks, without retaining their segments. */
-    public synchronized List<EventBlock> blocks() {
-        return streams.values().stream().flatMap(List::stream).toList();
+    public List<EventBlock> blocks() {
+        return blocks(_ -> true);
+    }
+
+    /** Returns the matching blocks, without visiting the others. See {@link BlockTree#select}. */
+    public List<EventBlock> blocks(Predicate<BlockTotals> matches) {
+        return trees().stream().flatMap(tree -> tree.select(matches).stream()).toList();
+    }
+
+    public BlockTotals totals() {
+        return trees().stream().map(BlockTree::totals).reduce(BlockTotals.NONE, BlockTotals::plus);
+    }
+
+    private synchronized List<BlockTree> trees() {
+        return List.copyOf(streams.values());
     }
 
     /**
@@ -505,6 +508,7 @@ public final class StreamTable implements AutoCloseable {
         }
         return new StreamSnapshot(
                 new TreeMap<>(streams),
+                pins.pin(lastSequence),
                 ids.records(),
                 contentIds.records(),
                 changed,
@@ -539,7 +543,7 @@ public final class StreamTable implements AutoCloseable {
         closed = true;
         // The cache outlives this table, and would keep segments whose events are deleted later.
         blocks().forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
-        blocks().forEach(block -> block.segments().forEach(StoredSegment::release));
+        blocks().forEach(block -> pins.release(block.segments()));
         streams.clear();
         bufferedBytes = 0;
         notifyAll();

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +34,7 @@ public final class StreamDirectory implements AutoCloseable {
 
     private final Path path;
     private final Map<String, Integer> references = new HashMap<>();
+    private final Set<String> corrupt = ConcurrentHashMap.newKeySet();
     private volatile boolean created;
     private boolean closed;
 
@@ -124,7 +126,19 @@ public final class StreamDirectory implements AutoCloseable {
     public synchronized void release(String name) {
         Integer remaining =
                 references.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
-        if (remaining == null && !closed) deleteQuietly(name);
+        if (remaining != null) return;
+        corrupt.remove(name);
+        if (!closed) deleteQuietly(name);
+    }
+
+    /** Records that a file is corrupt, until its last reference is released. */
+    public synchronized void markCorrupt(String name) {
+        if (references.containsKey(name)) corrupt.add(name);
+    }
+
+    /** Lets a health check skip the search for corrupt segments. Does not block. */
+    public boolean hasCorruptFiles() {
+        return !corrupt.isEmpty();
     }
 
     /** Makes the contents of a file durable. */

@@ -3,6 +3,7 @@ package io.lynse.streams.flush;
 import io.lynse.files.Shortage;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamSnapshot;
@@ -147,7 +148,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     @Override
     public boolean hasBacklog() {
         return bufferedBytes() / BACKLOG_FACTOR >= thresholdBytes
-                && table.blocks().stream()
+                && table.blocks(BlockTotals::hasMemtables).stream()
                         .anyMatch(
                                 block ->
                                         block.buffer().heapBytes() / BACKLOG_FACTOR
@@ -197,7 +198,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     private @Nullable EventBlock nextBlock() {
         boolean any = inShortage ? budget.isUnderPressure() : equals(budget.nextToFlush());
-        return table.blocks().stream()
+        return table.blocks(BlockTotals::hasMemtables).stream()
                 .filter(block -> any ? !block.buffer().isEmpty() : isDue(block))
                 .max(Comparator.comparingLong(block -> block.buffer().heapBytes()))
                 .orElse(null);

@@ -1,6 +1,7 @@
 package io.lynse.streams.flush;
 
 import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
@@ -88,14 +89,14 @@ public final class StreamMerger implements AutoCloseable {
 
     private void mergeNext() {
         if (paused.getAsBoolean()) return;
-        List<EventBlock> blocks = table.blocks();
-        for (EventBlock block : blocks) {
+        for (EventBlock block : table.blocks(BlockTotals::hasDeletions)) {
             if (!needsRewrite(block) || !rewrite(block)) continue;
-            if (table.blocks().stream().noneMatch(StreamMerger::needsRewrite)) onRewritten.run();
+            if (table.blocks(BlockTotals::hasDeletions).stream()
+                    .noneMatch(StreamMerger::needsRewrite)) onRewritten.run();
             request();
             return;
         }
-        for (EventBlock block : blocks) {
+        for (EventBlock block : table.blocks(totals -> totals.pairBytesMin() < smallBytes)) {
             MergeChoice choice = choose(block);
             if (choice == null) continue;
             if (merge(block, block.segments().subList(choice.from(), choice.to()))) request();

@@ -1,6 +1,7 @@
 package io.lynse.streams.remote;
 
 import io.lynse.error.LynseException;
+import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.ScanWait;
 import io.lynse.query.source.SegmentSummary;
@@ -23,8 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -32,8 +31,6 @@ import java.util.stream.Collectors;
  * can be evicted. Thread-safe.
  */
 public final class RemoteSegment implements SummarizedSegment {
-    private static final int PARALLEL_INDEX_READS = 16;
-
     final SegmentCache cache;
     final LocalIndex localIndex;
     final CachedRanges ranges;
@@ -82,31 +79,27 @@ public final class RemoteSegment implements SummarizedSegment {
         localIndex.keep(file, onDone);
     }
 
-    /**
-     * Returns the chunks of the segments, for one query.
-     *
-     * @throws LynseException Unavailable if an index cannot be read
-     */
-    public static List<EventChunk> chunks(List<RemoteSegment> segments) {
-        var pattern = new ScanPattern();
-        var chunks = new ArrayList<EventChunk>();
-        readEach(
-                segments,
-                RemoteSegment::index,
-                (segment, index) -> chunks.addAll(segment.chunks(index, pattern)));
-        return chunks;
+    /** Starts to read the chunk index for one query, unless the index is cached. */
+    public ChunkTree.Listing startListing(ScanPattern pattern) {
+        Future<SegmentIndex> read = index();
+        return () -> chunks(ScanWait.await(read, this::index), pattern);
     }
 
     /** Returns the segments whose chunk index is missing or corrupt in the store. */
     public static Set<RemoteSegment> findLost(List<RemoteSegment> segments) {
         var lost = new HashSet<RemoteSegment>();
-        readEach(
-                segments,
-                segment -> segment.cache.start(segment::isLost),
-                (segment, isLost) -> {
-                    if (isLost) lost.add(segment);
-                });
+        var probes = new ArrayList<Future<Boolean>>();
+        for (int next = 0; next < segments.size(); next++) {
+            while (probes.size() < Math.min(segments.size(), next + ChunkTree.PARALLEL_LISTINGS))
+                probes.add(segments.get(probes.size()).startProbe());
+            RemoteSegment segment = segments.get(next);
+            if (ScanWait.await(probes.get(next), segment::startProbe)) lost.add(segment);
+        }
         return lost;
+    }
+
+    private Future<Boolean> startProbe() {
+        return cache.start(this::isLost);
     }
 
     private boolean isLost() {
@@ -129,20 +122,6 @@ public final class RemoteSegment implements SummarizedSegment {
     /** Returns the full location of the object, for messages. */
     public String location() {
         return cache.downloads.locate(object);
-    }
-
-    /** Runs one read for each segment in parallel, and consumes the results in order. */
-    private static <T> void readEach(
-            List<RemoteSegment> segments,
-            Function<RemoteSegment, Future<T>> start,
-            BiConsumer<RemoteSegment, T> consumer) {
-        var reads = new ArrayList<Future<T>>();
-        for (int next = 0; next < segments.size(); next++) {
-            while (reads.size() < Math.min(segments.size(), next + PARALLEL_INDEX_READS))
-                reads.add(start.apply(segments.get(reads.size())));
-            RemoteSegment segment = segments.get(next);
-            consumer.accept(segment, ScanWait.await(reads.get(next), () -> start.apply(segment)));
-        }
     }
 
     private List<EventChunk> chunks(SegmentIndex loaded, ScanPattern pattern) {

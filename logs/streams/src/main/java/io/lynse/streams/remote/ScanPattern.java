@@ -11,7 +11,7 @@ import java.util.Set;
  * Observes how one query reads the remote chunks of a stream, and predicts its next reads. A
  * <i>scan</i> reads columns in many chunks, whereas a lookup rules out most chunks. Thread-safe.
  */
-final class ScanPattern {
+public final class ScanPattern {
     // A query is a scan while it has read columns in this many of its last visited chunks.
     private static final int SCAN_READS = 4;
     private static final int SCAN_VISITS = 32;

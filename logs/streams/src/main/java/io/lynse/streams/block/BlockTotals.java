@@ -1,0 +1,107 @@
+package io.lynse.streams.block;
+
+import io.lynse.query.source.ChunkTree.Extent;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.streams.segment.SegmentDescription;
+
+/**
+ * The totals of some blocks. A search of a {@link BlockTree} skips subtrees by their totals.
+ *
+ * @param bufferedBytes the heap size of the memtables
+ * @param pendingBlocks the sealed blocks that are not in the object store
+ * @param deletions the records of deleted events that wait for a rewrite
+ * @param oldestArrivalMillis the lowest {@link EventBlock#lastArrivalMillis}
+ * @param pairBytesMin the lowest limit of raw bytes that two adjacent local segments of a block
+ *     both meet, or Long.MAX_VALUE if there is no such pair
+ */
+public record BlockTotals(
+        Extent extent,
+        long bufferedEvents,
+        long bufferedBytes,
+        long rawBytes,
+        long storedBytes,
+        int segments,
+        int blocks,
+        int openBlocks,
+        int pendingBlocks,
+        int deletions,
+        long oldestArrivalMillis,
+        long pairBytesMin) {
+    static final BlockTotals NONE =
+            new BlockTotals(
+                    Extent.EMPTY, 0, 0, 0, 0, 0, 0, 0, 0, 0, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    static BlockTotals of(EventBlock block) {
+        Extent extent = block.bufferExtent();
+        long storedBytes = 0;
+        int segments = 0;
+        long pairBytesMin = Long.MAX_VALUE;
+        long previousBytes = Long.MAX_VALUE;
+        for (SegmentDescription file : block.descriptions()) {
+            extent = extent.plus(block.extentOf(file));
+            storedBytes += file.bytes();
+            segments++;
+            pairBytesMin = Math.min(pairBytesMin, Math.max(previousBytes, file.rawBytes()));
+            previousBytes = file.rawBytes();
+        }
+        return new BlockTotals(
+                extent,
+                block.bufferedEvents(),
+                block.buffer().heapBytes(),
+                block.rawBytes(),
+                storedBytes,
+                segments,
+                1,
+                block.sealed() ? 0 : 1,
+                block.sealed() && !block.isRemote() ? 1 : 0,
+                block.deleted().size(),
+                block.lastArrivalMillis(),
+                block.isRemote() ? Long.MAX_VALUE : pairBytesMin);
+    }
+
+    BlockTotals plus(BlockTotals other) {
+        return new BlockTotals(
+                extent.plus(other.extent),
+                bufferedEvents + other.bufferedEvents,
+                bufferedBytes + other.bufferedBytes,
+                rawBytes + other.rawBytes,
+                storedBytes + other.storedBytes,
+                segments + other.segments,
+                blocks + other.blocks,
+                openBlocks + other.openBlocks,
+                pendingBlocks + other.pendingBlocks,
+                deletions + other.deletions,
+                Math.min(oldestArrivalMillis, other.oldestArrivalMillis),
+                Math.min(pairBytesMin, other.pairBytesMin));
+    }
+
+    public boolean hasMemtables() {
+        return bufferedBytes > 0;
+    }
+
+    public boolean hasDeletions() {
+        return deletions > 0;
+    }
+
+    public boolean hasOpenBlocks() {
+        return openBlocks > 0;
+    }
+
+    public boolean hasRemoteBlocks() {
+        return blocks > openBlocks + pendingBlocks;
+    }
+
+    StreamSummary summarize(String stream) {
+        return new StreamSummary(
+                stream,
+                extent.events(),
+                bufferedEvents,
+                rawBytes,
+                storedBytes,
+                blocks,
+                segments,
+                extent.minTimeNanos(),
+                extent.maxTimeNanos(),
+                oldestArrivalMillis);
+    }
+}
