@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -85,6 +86,7 @@ public final class Aggregation {
     private final boolean needsTime;
     private @Nullable SeriesLimit seriesLimit;
     private Map<String, DerivedKey> derivedKeys = Map.of();
+    private @Nullable LongUnaryOperator firstKeyOfTime;
 
     private Aggregation(
             List<String> keys,
@@ -198,6 +200,22 @@ public final class Aggregation {
         return derived;
     }
 
+    /**
+     * Returns an aggregation whose first key is known to be a function of the event's time. The
+     * function must never decrease. A page of groups then reads only the chunks of its times.
+     */
+    public Aggregation withFirstKeyOfTime(LongUnaryOperator function) {
+        var timed = new Aggregation(keys, span, top, calls);
+        timed.firstKeyOfTime = function;
+        return timed;
+    }
+
+    /** Returns the first key of an event, or null if its time does not determine the key. */
+    @Nullable Object firstKeyAt(long timeNanos) {
+        if (firstKeyOfTime != null) return firstKeyOfTime.applyAsLong(timeNanos);
+        return isTimechart() ? bucketStart(Values.instant(timeNanos)) : null;
+    }
+
     @Nullable DerivedKey derivedKey(String key) {
         return derivedKeys.get(key);
     }
@@ -293,7 +311,7 @@ public final class Aggregation {
         return span;
     }
 
-    List<String> keys() {
+    public List<String> keys() {
         return keys;
     }
 

@@ -44,10 +44,21 @@ public final class ChunkAggregator {
     private int[] argumentCodes = {};
 
     public ChunkAggregator(Aggregation aggregation, EventSelection selection, QueryBudget budget) {
+        this(aggregation, selection, budget, null);
+    }
+
+    /**
+     * @param bounds null to collect all groups
+     */
+    public ChunkAggregator(
+            Aggregation aggregation,
+            EventSelection selection,
+            QueryBudget budget,
+            @Nullable PageBounds bounds) {
         this.aggregation = aggregation;
         this.selection = selection;
         this.budget = budget;
-        table = new GroupTable(aggregation, budget);
+        table = new GroupTable(aggregation, budget, bounds);
         transformsRows =
                 aggregation.hasWildcards() || selection.needsTransforms(aggregation.reads());
         keysAreStored = aggregation.keys().stream().noneMatch(selection::mayChange);
@@ -83,8 +94,15 @@ public final class ChunkAggregator {
                         stream,
                         LogEvent.TIME,
                         Values.instant(chunk.minTimeNanos())));
-        Objects.requireNonNull(table.groupOf(row)).rows += chunk.size();
+        GroupTable.GroupState group = table.groupOf(row);
+        if (group != null) group.rows += chunk.size();
         return true;
+    }
+
+    /** Returns true only if the page has no group for the events between two inclusive times. */
+    public boolean excludesTimes(long minNanos, long maxNanos) {
+        return table.excludesTimes(minNanos, maxNanos)
+                && !(aggregation.isTimechart() && selection.mayChange(LogEvent.TIME));
     }
 
     /**

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,6 +30,8 @@ import java.util.function.Predicate;
  *
  * <p>The encoding is the number of groups, and for each group its key values, its row count, and
  * the state of each accumulator.
+ *
+ * <p>A table with {@link PageBounds} holds one page of the groups, and ignores all other rows.
  */
 public final class GroupTable {
     public static final int GROUPS_MAX = 1_000_000;
@@ -42,9 +43,12 @@ public final class GroupTable {
     static final class GroupState {
         final List<@Nullable Object> keyValues;
         final Accumulator[] accumulators;
+        private final TableMemory memory;
         long rows;
 
-        private GroupState(List<@Nullable Object> keyValues, Accumulator[] accumulators) {
+        private GroupState(
+                List<@Nullable Object> keyValues, Accumulator[] accumulators, TableMemory memory) {
+            this.memory = memory;
             this.keyValues = keyValues;
             this.accumulators = accumulators;
         }
@@ -54,6 +58,7 @@ public final class GroupTable {
     private final QueryBudget budget;
     private final TableMemory memory;
     private final Map<@Nullable Object, GroupState> groups = new HashMap<>();
+    private final @Nullable PageBounds bounds;
     private GroupsById groupsById;
 
     /** Consecutive rows often have the same keys. */
@@ -63,6 +68,11 @@ public final class GroupTable {
     private long combinations;
 
     public GroupTable(Aggregation aggregation, QueryBudget budget) {
+        this(aggregation, budget, null);
+    }
+
+    public GroupTable(Aggregation aggregation, QueryBudget budget, @Nullable PageBounds bounds) {
+        this.bounds = bounds;
         this.aggregation = aggregation;
         this.budget = budget;
         memory = new TableMemory(budget);
@@ -72,6 +82,17 @@ public final class GroupTable {
     /** Returns the number of groups. */
     public int size() {
         return groups.size();
+    }
+
+    /** Returns a consumer that adds the result rows of another aggregation. */
+    public Predicate<Map<String, Object>> collector() {
+        var row = new Row();
+        return fields -> {
+            long mark = QueryWork.mark();
+            add(row.reset(fields));
+            QueryWork.releaseTo(mark);
+            return true;
+        };
     }
 
     /** Adds the next row of an ordered input. */
@@ -100,8 +121,8 @@ public final class GroupTable {
             hasMultivalues |= keyValues.get(i) instanceof List;
         if (!hasMultivalues) {
             if (lastGroup == null || !lastGroup.keyValues.equals(keyValues))
-                lastGroup = group(keyValues);
-            action.accept(lastGroup);
+                lastGroup = groupInPage(keyValues);
+            if (lastGroup != null) action.accept(lastGroup);
             return;
         }
         // The indexes count up like the digits of a number.
@@ -117,14 +138,15 @@ public final class GroupTable {
                 wrapped = ++indexes[i] >= elements.size();
                 if (wrapped) indexes[i] = 0;
             }
-            action.accept(group(combination));
+            GroupState group = groupInPage(combination);
+            if (group != null) action.accept(group);
         }
     }
 
-    /** Returns the group of a row without multivalue keys, or null if the aggregation skips it. */
+    /** Returns the group of a row without multivalue keys, or null if the table skips it. */
     @Nullable GroupState groupOf(Row row) {
         List<@Nullable Object> keyValues = aggregation.keyValues(row);
-        return keyValues == null ? null : group(keyValues);
+        return keyValues == null ? null : groupInPage(keyValues);
     }
 
     /**
@@ -133,25 +155,64 @@ public final class GroupTable {
      */
     @Nullable GroupState[] addCounts(FieldColumn column, int[] counts) {
         QueryWork.count((long) QueryWork.ITEM_STEPS * counts.length);
-        IntToLongFunction ids = column.valueIds(groupsById::numberOfShape);
+        // The cache by id would keep evicted groups.
+        IntToLongFunction ids =
+                bounds != null
+                        ? _ -> FieldColumn.NO_ID
+                        : column.valueIds(groupsById::numberOfShape);
         @Nullable GroupState[] groupOfCode = new GroupState[counts.length];
         for (int code = 1; code < counts.length; code++) {
             if (counts[code] == 0) continue;
             long id = ids.applyAsLong(code);
             GroupState group = groupsById.get(id);
             if (group == null) group = groupOfValue(column.value(code), id);
+            if (group == null) continue;
             group.rows += counts[code];
             groupOfCode[code] = group;
         }
         return groupOfCode;
     }
 
-    private GroupState groupOfValue(@Nullable Object value, long id) {
+    private @Nullable GroupState groupOfValue(@Nullable Object value, long id) {
         List<@Nullable Object> keyValues = new ArrayList<>(1);
         keyValues.add(value);
-        GroupState group = group(keyValues);
-        groupsById.put(id, group);
+        GroupState group = groupInPage(keyValues);
+        if (group != null) groupsById.put(id, group);
         return group;
+    }
+
+    private @Nullable GroupState groupInPage(List<@Nullable Object> keyValues) {
+        if (bounds == null) return group(keyValues);
+        if (bounds.isFull(memory.usedBytes(), budget) && groups.size() > 1)
+            endPageAt(bounds.evictionPoint(groups.values()));
+        return bounds.contains(keyValues) ? group(keyValues) : null;
+    }
+
+    /** Returns the position after which the next page starts, or an empty list if there is none. */
+    public List<@Nullable Object> pageEnd() {
+        return bounds == null ? List.of() : bounds.last();
+    }
+
+    /** Evicts the groups beyond a {@link #pageEnd}, and ignores their rows afterwards. */
+    public void endPageAt(List<@Nullable Object> position) {
+        if (bounds == null || !bounds.endAt(position)) return;
+        lastGroup = null;
+        for (Iterator<GroupState> each = groups.values().iterator(); each.hasNext(); ) {
+            GroupState group = each.next();
+            if (bounds.contains(group.keyValues)) continue;
+            if (group.accumulators.length > 0) group.memory.detach();
+            memory.add(-fixedBytes(hashKey(group.keyValues)));
+            each.remove();
+        }
+        memory.releaseUnused();
+    }
+
+    /** Returns true only if the page has no group for the events between two inclusive times. */
+    boolean excludesTimes(long minNanos, long maxNanos) {
+        if (bounds == null) return false;
+        Object min = aggregation.firstKeyAt(minNanos);
+        Object max = aggregation.firstKeyAt(maxNanos);
+        return min != null && max != null && bounds.excludes(min, max);
     }
 
     private GroupState group(List<@Nullable Object> keyValues) {
@@ -174,15 +235,25 @@ public final class GroupTable {
 
     private GroupState newGroup(@Nullable Object key, List<@Nullable Object> keyValues) {
         if (groups.size() == GROUPS_MAX) throw QueryBudget.exceeded(GROUPS_MAX + " groups");
-        var accumulators = new Accumulator[aggregation.inputs().size()];
-        memory.add(
-                GROUP_BYTES
-                        + QueryBudget.sizeOf(key)
-                        + (long) ACCUMULATOR_BYTES * accumulators.length);
-        Arrays.setAll(accumulators, i -> aggregation.inputs().get(i).create(memory));
-        var group = new GroupState(keyValues, accumulators);
+        memory.add(fixedBytes(key));
+        boolean needsOwnCounter = bounds != null && !aggregation.inputs().isEmpty();
+        GroupState group = newState(keyValues, needsOwnCounter ? memory.newPart() : memory);
         groups.put(key, group);
         return group;
+    }
+
+    private long fixedBytes(@Nullable Object key) {
+        int inputs = aggregation.inputs().size();
+        int counters = bounds != null && inputs > 0 ? 1 : 0;
+        return GROUP_BYTES
+                + QueryBudget.sizeOf(key)
+                + (long) ACCUMULATOR_BYTES * (inputs + counters);
+    }
+
+    private GroupState newState(List<@Nullable Object> keyValues, TableMemory counter) {
+        var accumulators = new Accumulator[aggregation.inputs().size()];
+        Arrays.setAll(accumulators, i -> aggregation.inputs().get(i).create(counter));
+        return new GroupState(keyValues, accumulators, counter);
     }
 
     /**
@@ -190,10 +261,15 @@ public final class GroupTable {
      * Its memory covers the message until then, because each group is dropped when it is written.
      */
     public byte[] drainTo(ValueOutput out) {
-        return drainTo(out, _ -> {});
+        return drainTo(out, _ -> {}, new byte[0]);
     }
 
-    private byte[] drainTo(ValueOutput out, Consumer<GroupState> beforeWrite) {
+    /** Also appends encoded values after the states. */
+    public byte[] drainTo(ValueOutput out, byte[] trailer) {
+        return drainTo(out, _ -> {}, trailer);
+    }
+
+    private byte[] drainTo(ValueOutput out, Consumer<GroupState> beforeWrite, byte[] trailer) {
         groupsById = new GroupsById(memory);
         lastGroup = null;
         out.writeLong(groups.size());
@@ -207,7 +283,7 @@ public final class GroupTable {
             out.writeValues(group.keyValues).writeLong(group.rows);
             for (Accumulator accumulator : group.accumulators) accumulator.write(out);
         }
-        byte[] message = out.take();
+        byte[] message = out.append(trailer).take();
         memory.releaseAll();
         return message;
     }
@@ -224,7 +300,9 @@ public final class GroupTable {
      * directly, because their encoding is either much larger or less accurate.
      */
     public void moveFrom(GroupTable other) {
-        mergeCharged(other.drainTo(new ValueOutput(), this::moveCondensedStates));
+        endPageAt(other.pageEnd());
+        other.endPageAt(pageEnd());
+        mergeCharged(other.drainTo(new ValueOutput(), this::moveCondensedStates, new byte[0]));
     }
 
     private void moveCondensedStates(GroupState source) {
@@ -245,10 +323,20 @@ public final class GroupTable {
     public void merge(ValueInput in) {
         for (int left = in.readCount(); left > 0; left--) {
             budget.checkDeadline(left);
-            GroupState group = group(in.readValues());
+            List<@Nullable Object> keyValues = in.readValues();
+            GroupState group = groupInPage(keyValues);
+            // Only an accumulator can find the end of its encoding.
+            if (group == null) group = newState(keyValues, TableMemory.uncounted());
             group.rows += in.readLong();
             for (Accumulator accumulator : group.accumulators) accumulator.merge(in);
         }
+    }
+
+    /** Drops all groups, so that a remaining reference to the table keeps none on the heap. */
+    public void clear() {
+        groups.clear();
+        lastGroup = null;
+        memory.releaseAll();
     }
 
     /** Returns whether a result is an estimate. */
@@ -263,28 +351,57 @@ public final class GroupTable {
      * so that an offset means the same in repeated queries.
      */
     public void emit(Predicate<Map<String, Object>> consumer) {
-        if (aggregation.keys().isEmpty()) group(new ArrayList<>());
+
         SeriesLimit limit = aggregation.seriesLimit();
         if (limit != null) limitSeries(limit);
-        var sorted = new ArrayList<>(groups.values());
         Aggregation.Ranking top = aggregation.top();
-        if (top != null) {
-            emitTop(top, sorted, consumer);
+        if (top == null) {
+            emitGroups(consumer);
             return;
         }
-        sorted.sort(byKeys(aggregation.keys().size()));
+        var ranking = new TopGroups(top, aggregation.keys(), budget, consumer);
+        if (ranking.addAll(this)) ranking.flush();
+    }
+
+    /**
+     * Passes one row for each group to the consumer. Returns false as soon as the consumer does.
+     */
+    boolean emitGroups(Predicate<Map<String, Object>> consumer) {
         long mark = QueryWork.mark();
-        for (int i = 0; i < sorted.size(); i++) {
-            budget.checkDeadline(i);
-            if (!consumer.test(resultRow(sorted.get(i)))) return;
+        long emitted = 0;
+        for (Iterator<Map<String, Object>> rows = rows(); rows.hasNext(); ) {
+            budget.checkDeadline(emitted++);
+            if (!consumer.test(rows.next())) return false;
             QueryWork.releaseTo(mark);
         }
+        return true;
+    }
+
+    /** Returns one row for each group, in the order of the keys. */
+    public Iterator<Map<String, Object>> rows() {
+        if (aggregation.keys().isEmpty()) group(new ArrayList<>());
+        return sortedGroups(aggregation.keys().size()).stream().map(this::resultRow).iterator();
+    }
+
+    /** Returns the groups, sorted by this many keys from the leading key. */
+    List<GroupState> sortedGroups(int keyCount) {
+        int leadingKey = bounds == null ? 0 : bounds.page().leadingKey();
+        var sorted = new ArrayList<>(groups.values());
+        sorted.sort(
+                (a, b) -> {
+                    for (int i = 0, key = leadingKey; i < keyCount; i++, key++) {
+                        if (key == a.keyValues.size()) key = 0;
+                        int order = GroupValues.compare(a.keyValues.get(key), b.keyValues.get(key));
+                        if (order != 0) return order;
+                    }
+                    return 0;
+                });
+        return sorted;
     }
 
     private void limitSeries(SeriesLimit limit) {
-        var sorted = new ArrayList<>(groups.values());
         // The rounding of a score must not depend on the order in which the groups have arrived.
-        sorted.sort(byKeys(aggregation.keys().size()));
+        List<GroupState> sorted = sortedGroups(aggregation.keys().size());
         var scores = new HashMap<Object, Double>();
         for (int i = 0; i < sorted.size(); i++) {
             budget.checkDeadline(i);
@@ -295,24 +412,28 @@ public final class GroupTable {
         sorted.removeIf(group -> kept.contains(Values.groupKey(group.keyValues.getLast())));
         lastGroup = null;
         for (GroupState group : sorted) groups.remove(hashKey(group.keyValues));
-        var out = new ValueOutput();
         while (!sorted.isEmpty()) {
             budget.checkDeadline(sorted.size());
             GroupState group = sorted.removeLast();
             String series = group.keyValues.getLast() == null ? limit.missing() : limit.other();
-            if (series == null) continue;
-            group.keyValues.set(group.keyValues.size() - 1, series);
-            GroupState target = group(group.keyValues);
-            target.rows += group.rows;
-            for (int i = 0; i < group.accumulators.length; i++) {
-                group.accumulators[i].write(out);
-                target.accumulators[i].merge(new ValueInput(out.take()));
-            }
+            if (series != null) addToSeries(group, series);
+        }
+    }
+
+    /** Merges a group that is not in this table into the group with another last key. */
+    void addToSeries(GroupState group, Object series) {
+        group.keyValues.set(group.keyValues.size() - 1, series);
+        GroupState target = group(group.keyValues);
+        target.rows += group.rows;
+        for (int i = 0; i < group.accumulators.length; i++) {
+            var out = new ValueOutput();
+            group.accumulators[i].write(out);
+            target.accumulators[i].merge(new ValueInput(out.take()));
         }
     }
 
     /** Returns the value of the only aggregate, or the number of rows if there are several. */
-    private double score(GroupState group) {
+    double score(GroupState group) {
         if (aggregation.calls().size() > 1) return (double) group.rows;
         long mark = QueryWork.mark();
         Number value = Values.number(resultRow(group).get(aggregation.calls().getFirst().name()));
@@ -320,11 +441,7 @@ public final class GroupTable {
         return value == null ? 0 : value.doubleValue() + 0.0;
     }
 
-    private static Comparator<GroupState> byKeys(int count) {
-        return (a, b) -> GroupValues.compare(a.keyValues, b.keyValues, count);
-    }
-
-    private Map<String, Object> resultRow(GroupState group) {
+    Map<String, Object> resultRow(GroupState group) {
         QueryWork.count((long) QueryWork.ITEM_STEPS * aggregation.calls().size());
         var row = new LinkedHashMap<String, Object>();
         for (int i = 0; i < group.keyValues.size(); i++) {
@@ -364,42 +481,5 @@ public final class GroupTable {
         var start = (Instant) Objects.requireNonNull(group.keyValues.getFirst());
         double scaled = ((Number) sum).doubleValue() * call.kind().periodSeconds();
         return Accumulator.finite(scaled / aggregation.bucketSeconds(start));
-    }
-
-    private void emitTop(
-            Aggregation.Ranking top,
-            List<GroupState> all,
-            Predicate<Map<String, Object>> consumer) {
-        Comparator<GroupState> byPartition = byKeys(top.by().size());
-        all.sort(
-                byPartition
-                        .thenComparingLong(group -> top.rare() ? group.rows : -group.rows)
-                        .thenComparing(byKeys(aggregation.keys().size())));
-        int end = 0;
-        while (end < all.size()) {
-            int start = end;
-            long total = 0;
-            while (end < all.size() && byPartition.compare(all.get(start), all.get(end)) == 0)
-                total += all.get(end++).rows;
-            long others = total;
-            for (int i = start; i < end && i - start < top.count(); i++) {
-                budget.checkDeadline(i);
-                others -= all.get(i).rows;
-                if (!consumer.test(withShare(top, resultRow(all.get(i)), all.get(i).rows, total)))
-                    return;
-            }
-            String label = top.other();
-            if (label == null || others == 0) continue;
-            Map<String, Object> row = resultRow(all.get(start));
-            aggregation.keys().stream().skip(top.by().size()).forEach(key -> row.put(key, label));
-            if (!consumer.test(withShare(top, row, others, total))) return;
-        }
-    }
-
-    private static Map<String, Object> withShare(
-            Aggregation.Ranking top, Map<String, Object> row, long count, long total) {
-        if (top.countField() != null) row.put(top.countField(), count);
-        if (top.percentField() != null) row.put(top.percentField(), 100.0 * count / total);
-        return row;
     }
 }

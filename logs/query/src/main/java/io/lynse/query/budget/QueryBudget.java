@@ -13,19 +13,32 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** The memory and the time that one query may use on one node. Thread-safe. */
 public final class QueryBudget implements AutoCloseable {
     private static final int OBJECT_BYTES = 48;
+    private static final long BACKOFF_MILLIS = 50;
+
+    /** Identifies the refusal in a shard's response, so all releases must use the same text. */
+    private static final String CONTENTION = "Other queries are using the node's query memory.";
 
     private final MemoryBudget memory;
     private final MemoryBudget.Share share;
     private final Deadline deadline;
     private final QueryControl.Registration tracking;
     private final AtomicInteger subsearchThreads = new AtomicInteger();
+    private final @Nullable QueryBudget parent;
+    private final Set<QueryBudget> parts = ConcurrentHashMap.newKeySet();
+
+    /** The memory of the whole query, including its parts. */
+    private final AtomicLong queryBytes;
+
     private volatile boolean cancelled;
 
     // The state of Regexes.
@@ -36,10 +49,26 @@ public final class QueryBudget implements AutoCloseable {
      * @param memory the budget that all queries share
      */
     public QueryBudget(MemoryBudget memory, Deadline deadline) {
+        this(memory, deadline, null);
+    }
+
+    private QueryBudget(MemoryBudget memory, Deadline deadline, @Nullable QueryBudget parent) {
+        this.parent = parent;
+        queryBytes = parent == null ? new AtomicLong() : parent.queryBytes;
         this.memory = memory;
         this.share = memory.share();
         this.deadline = deadline;
         tracking = deadline.control().track(share);
+    }
+
+    /**
+     * Returns a budget for memory that is released together, at the latest with this budget. A
+     * large part does not keep the rest of the query from using the headroom for small requests.
+     */
+    public QueryBudget newPart() {
+        var part = new QueryBudget(memory, deadline, this);
+        parts.add(part);
+        return part;
     }
 
     /** Estimates the heap size of a value, or of a map or list of values. */
@@ -84,8 +113,27 @@ public final class QueryBudget implements AutoCloseable {
         try {
             share.grow(bytes);
         } catch (LynseException refused) {
-            throw refusal(memory, share.bytes() + bytes);
+            throw refusal(memory, heldBytes() + bytes);
         }
+        queryBytes.addAndGet(bytes);
+    }
+
+    /** Returns whether a node has refused memory because other queries hold it. */
+    public static boolean isContention(QueryException failure) {
+        return CONTENTION.equals(failure.getMessage());
+    }
+
+    /** Pauses before a retry. Throws the refusal if the deadline leaves no time for the retry. */
+    public void backOff(QueryException refusal) {
+        checkDeadline();
+        if (deadline.remainingMillis() < 2 * BACKOFF_MILLIS) throw refusal;
+        QueryWork.releaseCore();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BACKOFF_MILLIS));
+    }
+
+    /** Returns the part of the shared budget that no query holds. */
+    public long freeBytes() {
+        return Math.max(0, memory.bytesMax() - memory.usedBytes());
     }
 
     /** Returns the error for a query that needs this much of a budget in total, and was refused. */
@@ -93,9 +141,7 @@ public final class QueryBudget implements AutoCloseable {
         if (bytes < 0 || bytes > memory.bytesMax())
             return exceeded(memory.bytesMax() + " bytes of memory on one node");
         return new QueryException(
-                QueryException.Code.TOO_MANY_REQUESTS,
-                "Other queries are using the node's query memory.",
-                "Retry later.");
+                QueryException.Code.TOO_MANY_REQUESTS, CONTENTION, "Retry later.");
     }
 
     /** Returns the size of the budget that all queries share. */
@@ -104,12 +150,13 @@ public final class QueryBudget implements AutoCloseable {
     }
 
     /** Returns the memory that this query has reserved. */
-    long heldBytes() {
-        return share.bytes();
+    public long heldBytes() {
+        return queryBytes.get();
     }
 
     public void release(long bytes) {
         share.shrink(bytes);
+        queryBytes.addAndGet(-bytes);
     }
 
     public Deadline deadline() {
@@ -129,7 +176,7 @@ public final class QueryBudget implements AutoCloseable {
 
     /** Throws QUERY_TIMEOUT if the deadline has passed, or if the query was cancelled. */
     public void checkDeadline() {
-        if (cancelled) throw cancelled();
+        if (cancelled || (parent != null && parent.cancelled)) throw cancelled();
         if (!deadline.passed()) return;
         // A shard can cancel a query for its memory, and the coordinator must report that reason.
         if (deadline.control().reason() instanceof LynseError.Overloaded yielded)
@@ -159,9 +206,12 @@ public final class QueryBudget implements AutoCloseable {
                 QueryException.Code.QUERY_TIMEOUT, "The query was cancelled.", null);
     }
 
-    /** Releases all memory of the query. */
+    /** Releases all memory of this budget and of its parts. */
     @Override
     public void close() {
+        parts.forEach(QueryBudget::close);
+        if (parent != null) parent.parts.remove(this);
+        queryBytes.addAndGet(-share.bytes());
         share.close();
         tracking.close();
     }

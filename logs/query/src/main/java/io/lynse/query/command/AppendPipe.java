@@ -1,6 +1,7 @@
 package io.lynse.query.command;
 
 import io.lynse.model.text.Embedder;
+import io.lynse.query.aggregate.GroupSource;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
@@ -174,6 +175,11 @@ record AppendPipe(List<Stage> stages) implements Stage {
         @Override
         public List<String> run(Subquery subquery, Predicate<Map<String, Object>> consumer) {
             return outer.run(subquery, consumer);
+        }
+
+        @Override
+        public GroupSource groupsOf(Subquery subquery) {
+            return outer.groupsOf(subquery);
         }
     }
 }

@@ -3,9 +3,12 @@ package io.lynse.query.execution;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.Aggregation.CountedFields;
 import io.lynse.query.aggregate.ChunkAggregator;
+import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.aggregate.GroupTable;
+import io.lynse.query.aggregate.PageBounds;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.ShardStep;
 import io.lynse.query.source.ChunkReader;
@@ -19,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Computes the partial states of one aggregation on a shard. Each thread fills its own table. */
@@ -43,13 +48,22 @@ final class AggregateScan {
     private final QueryBudget budget;
     private final List<GroupTable> tables = new ArrayList<>();
     private final AtomicLong scanned = new AtomicLong();
+    private final @Nullable GroupPage page;
 
+    /** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
+    private final AtomicInteger growingTables = new AtomicInteger();
+
+    /**
+     * @param page null for all groups
+     */
     AggregateScan(
             ShardRequest.Scope scope,
             QueryPlan plan,
             EventRange range,
             SegmentCounts counts,
+            @Nullable GroupPage page,
             QueryBudget budget) {
+        this.page = page;
         aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
         selection = plan.selection();
         labels = selection.newLabelPruning();
@@ -63,26 +77,35 @@ final class AggregateScan {
         return scanned.get();
     }
 
-    /** Returns a response with the number of scanned events, and then the group table. */
-    byte[] run(List<StreamChunk> chunks, ScanThreads threads) {
+    /**
+     * Returns a response with the number of scanned events, the end of the page if a page was
+     * requested, the group table, and the given sequence number. Release 0.5.0 neither sends nor
+     * reads that number.
+     */
+    byte[] run(List<StreamChunk> chunks, long lastSequence, ScanThreads threads) {
         ChunkAggregator summarized = newAggregator();
         List<StreamChunk> unread =
-                summarized.acceptsSummaries() ? addSummaries(chunks, summarized) : chunks;
+                page == null && summarized.acceptsSummaries()
+                        ? addSummaries(chunks, summarized)
+                        : chunks;
         return threads.<Task, byte[]>forEach(
-                countingQuery != null
-                        ? sliceTasks(unread, countingQuery)
-                        : tasks(unread, summarized.countedFields()),
+                tasks(unread, summarized.countedFields()),
                 budget,
                 () -> {
                     ChunkAggregator aggregator = newAggregator();
                     tables.add(aggregator.table());
+                    growingTables.incrementAndGet();
                     return task -> add(task, aggregator);
                 },
-                () -> merge(summarized.table()));
+                () -> merge(summarized.table(), lastSequence));
     }
 
     private ChunkAggregator newAggregator() {
-        return new ChunkAggregator(aggregation, selection, budget);
+        return new ChunkAggregator(
+                aggregation,
+                selection,
+                budget,
+                page == null ? null : new PageBounds(page, growingTables::get));
     }
 
     /** Returns the chunks that no summary covers. */
@@ -97,6 +120,8 @@ final class AggregateScan {
     }
 
     private List<Task> tasks(List<StreamChunk> chunks, @Nullable CountedFields fields) {
+        if (page != null) return pageTasks(chunks);
+        if (countingQuery != null) return sliceTasks(chunks, countingQuery);
         var tasks = new ArrayList<Task>();
         var bySegment = new LinkedHashMap<SegmentKey, List<StreamChunk>>();
         for (StreamChunk each : chunks) {
@@ -115,6 +140,16 @@ final class AggregateScan {
                     else for (StreamChunk each : inRange) tasks.add(new Task(List.of(each), null));
                 });
         return tasks;
+    }
+
+    /**
+     * A page bypasses the cached counts. In time order, a page of time buckets finds its end early.
+     */
+    private static List<Task> pageTasks(List<StreamChunk> chunks) {
+        return chunks.stream()
+                .sorted(Comparator.comparingLong(each -> each.chunk().minTimeNanos()))
+                .map(each -> new Task(List.of(each), null))
+                .toList();
     }
 
     private List<Task> sliceTasks(List<StreamChunk> chunks, CountingQuery query) {
@@ -169,6 +204,17 @@ final class AggregateScan {
 
     private void addChunk(StreamChunk source, ChunkAggregator aggregator) {
         EventChunk chunk = source.chunk();
+        if (page != null
+                && aggregator.excludesTimes(
+                        Math.max(chunk.minTimeNanos(), range.minTimeNanos()),
+                        Math.min(chunk.maxTimeNanos(), range.maxTimeNanos()))) {
+            // The first page counts the scanned events for the whole query.
+            if (!page.after().isEmpty()) return;
+            if (range.contains(chunk)) {
+                scanned.addAndGet(chunk.size());
+                return;
+            }
+        }
         if (labels.rulesOut(source.stream(), chunk)) {
             scanned.addAndGet(chunk.size());
             return;
@@ -187,10 +233,13 @@ final class AggregateScan {
         }
     }
 
-    private byte[] merge(GroupTable summarized) {
+    private byte[] merge(GroupTable summarized, long lastSequence) {
+        growingTables.set(0);
         tables.add(summarized);
         GroupTable merged = tables.getFirst();
         for (GroupTable other : tables.subList(1, tables.size())) merged.moveFrom(other);
-        return merged.drainTo(ShardResponse.success().writeLong(scanned.get()));
+        ValueOutput out = ShardResponse.success().writeLong(scanned.get());
+        if (page != null) out.writeValues(merged.pageEnd());
+        return merged.drainTo(out, new ValueOutput().writeLong(lastSequence).take());
     }
 }

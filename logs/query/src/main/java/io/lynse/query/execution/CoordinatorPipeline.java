@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import io.lynse.model.text.Embedder;
+import io.lynse.query.aggregate.GroupSource;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -19,9 +20,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The chain of the stages that run on the coordinator. Not thread-safe. */
+/**
+ * The chain of the stages that run on the coordinator, after the plan's chained aggregations. Not
+ * thread-safe.
+ */
 final class CoordinatorPipeline implements RowOperator {
     /** Runs a subquery, as {@link StageContext#run} does. */
     interface SubqueryRunner {
@@ -33,6 +38,7 @@ final class CoordinatorPipeline implements RowOperator {
     private final LookupSession lookups;
     private final Embedder embedder;
     private final SubqueryRunner subqueries;
+    private final Function<Subquery, GroupSource> groups;
     private final RowOperator first;
 
     /** The columns that stages have declared, by the index of the stage. */
@@ -46,15 +52,17 @@ final class CoordinatorPipeline implements RowOperator {
             LookupSession lookups,
             Embedder embedder,
             SubqueryRunner subqueries,
+            Function<Subquery, GroupSource> groups,
             Predicate<Map<String, Object>> output) {
         this.plan = plan;
         this.budget = budget;
         this.lookups = lookups;
         this.embedder = embedder;
         this.subqueries = subqueries;
+        this.groups = groups;
         RowOperator next = new StageScope().around(RowOperator.of(output, () -> {}));
         List<Stage> stages = plan.coordinatorStages();
-        for (int i = stages.size() - 1; i >= 0; i--) {
+        for (int i = stages.size() - 1; i >= plan.chainedAggregations().size(); i--) {
             var context = new Context(i);
             next = context.scope.around(stages.get(i).operator(context, next));
         }
@@ -147,6 +155,11 @@ final class CoordinatorPipeline implements RowOperator {
         @Override
         public List<String> run(Subquery subquery, Predicate<Map<String, Object>> consumer) {
             return subqueries.run(subquery, consumer);
+        }
+
+        @Override
+        public GroupSource groupsOf(Subquery subquery) {
+            return groups.apply(subquery);
         }
     }
 }

@@ -17,7 +17,6 @@ import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowOrder;
 import io.lynse.query.stage.RowOperator;
-import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -121,13 +119,17 @@ final class LiveTail implements TailSession {
                                         unused,
                                         new LookupSession(null, unused),
                                         Embedder.OFF,
-                                        LiveTail::refuseSubquery,
+                                        (_, _) -> {
+                                            throw noSubqueries();
+                                        },
+                                        _ -> {
+                                            throw noSubqueries();
+                                        },
                                         output::add));
     }
 
-    private static List<String> refuseSubquery(
-            Subquery subquery, Predicate<Map<String, Object>> consumer) {
-        throw new IllegalStateException("a live query has no subqueries");
+    private static IllegalStateException noSubqueries() {
+        return new IllegalStateException("a live query has no subqueries");
     }
 
     /**

@@ -50,6 +50,7 @@ record PartialRequest(ShardRequest request, @Nullable Set<Long> skippedBlocks) {
     /** Returns the scope, or null for a kind of request that never skips blocks. */
     ShardRequest.@Nullable Scope scope() {
         if (request instanceof ShardRequest.Page page) return page.scope();
+        if (request instanceof ShardRequest.Groups groups) return groups.scope();
         return request instanceof ShardRequest.Aggregate aggregate ? aggregate.scope() : null;
     }
 }

@@ -2,7 +2,9 @@ package io.lynse.query.execution;
 
 import io.lynse.model.text.Embedder;
 import io.lynse.query.aggregate.Aggregation;
+import io.lynse.query.aggregate.GroupSource;
 import io.lynse.query.aggregate.GroupTable;
+import io.lynse.query.aggregate.PagedResult;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome.SkippedBlock;
@@ -23,12 +25,16 @@ import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Runs the pipelines of one query on the coordinator, within one budget. Not thread-safe. */
@@ -44,6 +50,9 @@ final class QueryRun {
      * @param countedRows the size of the result if the shards counted it, otherwise 0
      */
     record Result(List<String> columns, long countedRows) {}
+
+    /** A result of more than this fraction of the budget is not worth a scan for each page. */
+    private static final int LARGE_RESULT_DIVISOR = 8;
 
     private final LogQuery query;
     private final List<QueryShard> shards;
@@ -110,13 +119,21 @@ final class QueryRun {
         budget.checkDeadline();
         QueryPlan plan = prepared.plan;
         var calls = new ShardCalls(shards, query.allowPartial(), budget);
+        var aggregations = new ArrayList<MergedGroups>();
+        Function<Subquery, GroupSource> groups =
+                subquery -> {
+                    aggregations.add(groupsOf(prepare(subquery.position())));
+                    return aggregations.getLast();
+                };
         var pipeline =
                 new CoordinatorPipeline(
-                        plan, budget, lookups, embedder, this::runSubquery, consumer);
+                        plan, budget, lookups, embedder, this::runSubquery, groups, consumer);
         long countedRows = 0;
         switch (plan.shardStep()) {
-            case ShardStep.Aggregate(Aggregation aggregation) ->
-                    aggregate(new GroupTable(aggregation, budget), calls, prepared.scope, pipeline);
+            case ShardStep.Aggregate(Aggregation aggregation) -> {
+                aggregations.add(groupsOf(prepared));
+                aggregate(aggregation, aggregations.getLast(), plan, pipeline);
+            }
             case ShardStep.Scan scan -> {
                 var merged =
                         new MergedScan(
@@ -134,21 +151,70 @@ final class QueryRun {
         }
         pipeline.finish();
         approximate |= pipeline.isApproximate();
-        failedShards.addAll(calls.failedShards());
-        skippedBlocks.addAll(calls.skippedBlocks());
+        recordOmissions(calls);
+        for (MergedGroups each : aggregations) {
+            scanned += each.scanned();
+            recordOmissions(each.calls());
+        }
         return new Result(pipeline.columns(), countedRows);
     }
 
+    private void recordOmissions(ShardCalls calls) {
+        failedShards.addAll(calls.failedShards());
+        skippedBlocks.addAll(calls.skippedBlocks());
+    }
+
+    private MergedGroups groupsOf(Prepared prepared) {
+        return new MergedGroups(
+                ((ShardStep.Aggregate) prepared.plan.shardStep()).aggregation(),
+                new ShardCalls(shards, query.allowPartial(), budget),
+                prepared.scope,
+                budget);
+    }
+
     private void aggregate(
-            GroupTable table, ShardCalls calls, ShardRequest.Scope scope, RowOperator pipeline) {
-        calls.callAll(
-                new ShardRequest.Aggregate(scope),
-                (_, response) -> {
-                    scanned += response.readLong();
-                    table.merge(response);
+            Aggregation aggregation, MergedGroups groups, QueryPlan plan, RowOperator pipeline) {
+        List<Aggregation> chained = plan.chainedAggregations();
+        GroupTable table = tryAggregateAll(groups, chained);
+        if (table != null) {
+            table.emit(pipeline::accept);
+            approximate |= table.isApproximate();
+            return;
+        }
+        PagedResult result = PagedResult.of(aggregation, groups, budget);
+        for (Aggregation next : chained) result = result.then(next);
+        var resultBytes = new AtomicLong();
+        result.emit(
+                row -> {
+                    if (plan.coordinatorStages().size() == chained.size()
+                            && resultBytes.addAndGet(QueryBudget.sizeOf(row))
+                                    > budget.bytesMax() / LARGE_RESULT_DIVISOR)
+                        throw groups.refusal();
+                    return pipeline.accept(row);
                 });
-        table.emit(pipeline::accept);
-        approximate |= table.isApproximate();
+        approximate |= result.isApproximate();
+    }
+
+    /** Returns the table of the last aggregation, or null if one of the tables does not fit. */
+    private @Nullable GroupTable tryAggregateAll(MergedGroups groups, List<Aggregation> chained) {
+        GroupSource.Pages all = groups.tryReadAll();
+        if (all == null) return null;
+        GroupTable table = Objects.requireNonNull(all.next());
+        for (Aggregation aggregation : chained) {
+            var next = new GroupTable(aggregation, budget.newPart());
+            try {
+                table.emit(next.collector());
+                approximate |= table.isApproximate();
+            } catch (QueryException failure) {
+                next.clear();
+                groups.fallBack(failure);
+                return null;
+            } finally {
+                table.clear();
+            }
+            table = next;
+        }
+        return table;
     }
 
     private long scan(MergedScan scan, QueryPlan plan, long windowEnd, RowOperator pipeline) {

@@ -23,6 +23,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -88,23 +90,56 @@ final class ShardCalls {
      */
     void callAll(ShardRequest request, BiConsumer<QueryShard, ValueInput> consumer) {
         byte[] encoded = encode(request, Set.of());
+        call(shards, _ -> encoded, _ -> {}, consumer);
+    }
+
+    /**
+     * Is like {@link #callAll}, with a request of its own for each of some shards.
+     *
+     * @param unsupported is thrown if a shard of an older release does not know the request
+     */
+    void callEach(
+            List<QueryShard> targets,
+            Function<QueryShard, ShardRequest> requests,
+            QueryException unsupported,
+            BiConsumer<QueryShard, ValueInput> consumer) {
+        call(
+                targets,
+                shard -> encode(requests.apply(shard), blocksSkippedBy(shard)),
+                reply -> {
+                    if (reply.failure instanceof LynseException cause
+                            && cause.error() instanceof LynseError.InvalidArgument)
+                        throw unsupported;
+                },
+                consumer);
+    }
+
+    private void call(
+            List<QueryShard> shards,
+            Function<QueryShard, byte[]> requests,
+            Consumer<Reply> check,
+            BiConsumer<QueryShard, ValueInput> consumer) {
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(shards.size() + 1);
         try (var memory = new ReplyMemory(budget, shards.size())) {
             QueryWork.releaseCore();
             for (QueryShard shard : shards) {
+                byte[] encoded = requests.apply(shard);
                 Runnable call = () -> replies.add(send(shard, encoded, memory));
                 if (shards.size() == 1) call.run();
                 else Thread.ofVirtual().name("lynse-query-call").start(call);
             }
             for (int left = shards.size(); left > 0; left--)
-                memory.release(consumeNext(replies, consumer));
+                memory.release(consumeNext(replies, check, consumer));
         }
     }
 
     /** Returns the name of the shard. The response is unreachable afterwards. */
     private String consumeNext(
-            BlockingQueue<Reply> replies, BiConsumer<QueryShard, ValueInput> consumer) {
+            BlockingQueue<Reply> replies,
+            Consumer<Reply> check,
+            BiConsumer<QueryShard, ValueInput> consumer) {
         Reply reply = take(replies);
+        check.accept(reply);
         ValueInput content = open(reply);
         if (content != null) consumer.accept(reply.shard, content);
         return reply.shard.name();

@@ -5,6 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryThreads;
@@ -15,6 +16,8 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.LostBlock;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -107,9 +110,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
                     && snapshot.lastSequence() <= live.afterSequence())
                 return ResultPage.encode(
                         new ResultPage.Header(live.afterSequence(), 0, 0, false), List.of());
-            if (decoded instanceof ShardRequest.Page page
-                    && page.after() != null
-                    && snapshot.lastSequence() < page.lastSequence())
+            if (snapshot.lastSequence() < requiredSequence(decoded))
                 throw new LynseException(
                         new LynseError.Unavailable(
                                 "the replica has not applied the events of the query's first page",
@@ -159,9 +160,20 @@ public final class ShardQueryExecutor implements AutoCloseable {
             Duration wait =
                     Duration.ofMillis(Math.min(live.waitMillis(), deadline.remainingMillis() / 2));
             source.awaitEventsAfter(live.afterSequence(), deadline.atMost(wait));
-        } else if (request instanceof ShardRequest.Page page && page.after() != null) {
-            source.awaitEventsAfter(page.lastSequence() - 1, deadline.atMost(CATCH_UP_TIMEOUT));
+        } else if (requiredSequence(request) > 0) {
+            source.awaitEventsAfter(
+                    requiredSequence(request) - 1, deadline.atMost(CATCH_UP_TIMEOUT));
         }
+    }
+
+    /** Returns the last event that an earlier response of the same query has covered, or 0. */
+    private static long requiredSequence(ShardRequest request) {
+        if (request instanceof ShardRequest.Page page && page.after() != null)
+            return page.lastSequence();
+        if (request instanceof ShardRequest.Groups groups
+                && groups.lastSequence() != ShardRequest.Groups.LATEST)
+            return groups.lastSequence();
+        return 0;
     }
 
     /**
@@ -171,6 +183,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         if (request instanceof ShardRequest.Page page)
             return page.after() == null && !page.catchUp();
         return !(request instanceof ShardRequest.Live
+                || request instanceof ShardRequest.Groups
                 || request instanceof ShardRequest.FindDeletion);
     }
 
@@ -230,7 +243,16 @@ public final class ShardQueryExecutor implements AutoCloseable {
 
     private byte[] dispatch(ShardRequest request, EventSnapshot snapshot, QueryBudget budget) {
         return switch (request) {
-            case ShardRequest.Aggregate aggregate -> aggregate(aggregate.scope(), snapshot, budget);
+            case ShardRequest.Aggregate aggregate ->
+                    aggregate(
+                            aggregate.scope(), null, ShardRequest.Groups.LATEST, snapshot, budget);
+            case ShardRequest.Groups groups ->
+                    aggregate(
+                            groups.scope(),
+                            groups.page().fit(budget),
+                            groups.lastSequence(),
+                            snapshot,
+                            budget);
             case ShardRequest.Page page -> page(page, snapshot, budget);
             case ShardRequest.Live live -> live(live, snapshot, budget);
             case ShardRequest.Fields _ -> fields(new FieldCounts(budget), snapshot, budget);
@@ -247,11 +269,20 @@ public final class ShardQueryExecutor implements AutoCloseable {
         };
     }
 
-    private byte[] aggregate(ShardRequest.Scope scope, EventSnapshot snapshot, QueryBudget budget) {
+    private byte[] aggregate(
+            ShardRequest.Scope scope,
+            @Nullable GroupPage page,
+            long lastSequence,
+            EventSnapshot snapshot,
+            QueryBudget budget) {
         QueryPlan plan = scope.plan();
-        EventRange range = EventRange.of(scope, Long.MAX_VALUE);
-        var scan = new AggregateScan(scope, plan, range, segmentCounts, budget);
-        byte[] response = scan.run(range.chunks(snapshot, plan::readsStream), threads);
+        EventRange range = EventRange.of(scope, lastSequence);
+        var scan = new AggregateScan(scope, plan, range, segmentCounts, page, budget);
+        byte[] response =
+                scan.run(
+                        range.chunks(snapshot, plan::readsStream),
+                        Math.min(lastSequence, snapshot.lastSequence()),
+                        threads);
         scannedEvents.add(scan.scanned());
         return response;
     }

@@ -3,6 +3,7 @@ package io.lynse.query.execution;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
+import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.codec.ValueInput;
@@ -76,6 +77,16 @@ sealed interface ShardRequest {
             return new Scope(query.text(), from, last, sent, position);
         }
 
+        /** Returns the part of this scope between two inclusive times. */
+        Scope between(long minNanos, long maxNanos) {
+            return new Scope(
+                    text,
+                    Math.max(minNanos, minTimeNanos),
+                    Math.min(maxNanos, maxTimeNanos),
+                    environment,
+                    position);
+        }
+
         QueryPlan plan() {
             return QueryPlanner.plan(QueryParser.parse(text, environment).pipeline(position));
         }
@@ -139,6 +150,16 @@ sealed interface ShardRequest {
 
     /** Asks for the partial states of the query's first aggregation. */
     record Aggregate(Scope scope) implements ShardRequest {}
+
+    /**
+     * Asks for a page of those states. Like {@link FindFields}, it needs no new version.
+     *
+     * @param lastSequence the value from the first response, or {@link #LATEST}; later events are
+     *     ignored
+     */
+    record Groups(Scope scope, GroupPage page, long lastSequence) implements ShardRequest {
+        static final long LATEST = Long.MAX_VALUE;
+    }
 
     /**
      * Asks for a page of rows.
@@ -214,6 +235,7 @@ sealed interface ShardRequest {
     private int version() {
         return switch (this) {
             case Aggregate aggregate -> version(aggregate.scope);
+            case Groups groups -> version(groups.scope);
             case Page page -> version(page.scope);
             case Live live -> QueryParser.parse(live.text, live.environment).version();
             case FindFields find -> version(find.scope);
@@ -239,6 +261,10 @@ sealed interface ShardRequest {
         ValueOutput out = new ValueOutput().writeLong(version);
         switch (this) {
             case Aggregate aggregate -> aggregate.scope.write(out.writeByte(1), version);
+            case Groups groups ->
+                    groups.page
+                            .write(groups.scope.write(out.writeByte(48), version))
+                            .writeLong(groups.lastSequence);
             case Page page -> {
                 page.scope.write(out.writeByte(2), version).writeBoolean(page.catchUp);
                 out.writeLong(page.size.rowsMax).writeLong(page.size.bytesMax);
@@ -284,6 +310,7 @@ sealed interface ShardRequest {
             checkVersion(version);
             return switch (in.readByte()) {
                 case 1 -> new Aggregate(Scope.read(in, version));
+                case 48 -> new Groups(Scope.read(in, version), GroupPage.read(in), in.readLong());
                 case 2 ->
                         new Page(
                                 Scope.read(in, version),

@@ -1,10 +1,12 @@
 package io.lynse.query.plan;
 
+import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.command.Head;
 import io.lynse.query.command.Pipeline;
 import io.lynse.query.command.Tail;
 import io.lynse.query.expression.WildcardPattern;
+import io.lynse.query.stage.AggregateStage;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.transform.EventSelection;
@@ -85,5 +87,16 @@ public record QueryPlan(
 
     static boolean keepsEveryRow(Stage stage) {
         return stage instanceof RowStage rowStage && !rowStage.dropsRows();
+    }
+
+    /**
+     * Returns the first coordinator stages, as far as they aggregate the shards' aggregation again.
+     */
+    public List<Aggregation> chainedAggregations() {
+        if (!(shardStep instanceof ShardStep.Aggregate)) return List.of();
+        return coordinatorStages.stream()
+                .takeWhile(AggregateStage.class::isInstance)
+                .map(stage -> ((AggregateStage) stage).aggregation())
+                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.query.stage;
 
 import io.lynse.model.text.Embedder;
+import io.lynse.query.aggregate.GroupSource;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
 import io.lynse.query.lookup.LookupSession;
@@ -45,4 +46,7 @@ public interface StageContext {
      * @return the columns of the result; empty for events
      */
     List<String> run(Subquery subquery, Predicate<Map<String, Object>> consumer);
+
+    /** Returns the groups of a subquery whose last stage is an aggregation on the shards. */
+    GroupSource groupsOf(Subquery subquery);
 }

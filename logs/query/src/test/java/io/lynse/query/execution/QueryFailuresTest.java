@@ -66,7 +66,9 @@ class QueryFailuresTest {
         try (var shards = new TwoShards(new ShardQuerySettings(2, 16, 64 << 10, 0), 64 << 20)) {
             shards.a.append(
                     "main", IntStream.range(0, 1000).mapToObj(n -> event(n, "n", n)).toList());
-            assertFails(shards, "| stats count by n", QueryException.Code.QUERY_MEMORY_EXCEEDED);
+            assertFails(
+                    shards, "| stats list(n) by absent", QueryException.Code.QUERY_MEMORY_EXCEEDED);
+            assertThat(shards.run("| stats count by n").rows()).hasSize(1000);
             assertThat(shards.executor.stats().memoryBytes()).isZero();
             assertThat(shards.a.openSnapshots).hasValue(0);
             assertThat(shards.run("from main").rows()).hasSize(1000);

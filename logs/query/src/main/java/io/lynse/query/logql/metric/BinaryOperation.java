@@ -5,102 +5,169 @@ import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.logql.label.Labels;
 
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
-/** Applies a binary operator to the samples of each step. */
-record BinaryOperation(
-        MetricExpr.Binary binary,
-        StepSource left,
-        StepSource right,
-        GroupKeys keys,
-        QueryBudget budget,
-        Set<Labels> combined)
-        implements StepSource {
+/**
+ * Applies a binary operator to the samples of each step. Two vectors are combined by a hash join,
+ * which keeps only one side in memory. Not thread-safe.
+ */
+final class BinaryOperation implements StepSource {
+    private static final int MATCH_BYTES = 40;
+
+    private final MetricExpr.Binary binary;
+    private final StepSource left;
+    private final StepSource right;
+    private final UnaryOperator<Labels> keys;
+    private final PartitionedGroups<Match> matches;
+    private final boolean swapped;
+
+    /** Whether two samples of the side with several series can give results with equal labels. */
+    private final boolean resultsMayCollide;
+
+    /** The samples of the kept side that have one key. */
+    private final class Match implements PartitionedGroups.State {
+        Labels labels = Labels.NONE;
+        double value;
+        int samples;
+        int uses;
+
+        @Override
+        public void add(Sample sample) {
+            if (!binary.matching().copied().isEmpty()) labels = sample.labels();
+            value = sample.value();
+            samples++;
+        }
+
+        @Override
+        public long bytes() {
+            return MATCH_BYTES + QueryBudget.sizeOf(labels.text());
+        }
+    }
+
     BinaryOperation(
-            MetricExpr.Binary binary, StepSource left, StepSource right, QueryBudget budget) {
-        this(
-                binary,
-                left,
-                right,
-                new GroupKeys(binary.matching().labels(), budget),
-                budget,
-                new HashSet<>());
+            MetricExpr.Binary binary,
+            StepSource left,
+            StepSource right,
+            LabelCache cache,
+            QueryBudget budget) {
+        this.binary = binary;
+        this.left = left;
+        this.right = right;
+        keys = cache.groupsOf(binary.matching().labels());
+        matches = new PartitionedGroups<>(Match::new, budget);
+        swapped = binary.matching().cardinality() == MetricExpr.Cardinality.ONE_TO_MANY;
+        resultsMayCollide =
+                !binary.matching().copied().isEmpty()
+                        || mayRepeatLabels(swapped ? binary.right() : binary.left());
+    }
+
+    private static boolean mayRepeatLabels(MetricExpr expression) {
+        return switch (expression) {
+            case MetricExpr.LabelReplace _ -> true;
+            case MetricExpr.Aggregate each ->
+                    (each.function().takesCount() || each.function().onlySorts())
+                            && mayRepeatLabels(each.operand());
+            case MetricExpr.Binary each ->
+                    mayRepeatLabels(each.left()) || mayRepeatLabels(each.right());
+            case MetricExpr.Scalar _, MetricExpr.Constant _, MetricExpr.Range _ -> false;
+        };
     }
 
     @Override
-    public List<Sample> at(int step) {
-        List<Sample> lefts = left.at(step);
-        List<Sample> rights = right.at(step);
-        QueryWork.count((long) QueryWork.ITEM_STEPS * (1 + lefts.size() + rights.size()));
-        var result = new ArrayList<Sample>();
+    public void forEach(int step, Consumer<Sample> result) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
         if (binary.left() instanceof MetricExpr.Scalar(double scalar)) {
-            for (Sample sample : rights) add(sample, scalar, sample.value(), result);
+            right.forEach(step, sample -> add(sample, scalar, sample.value(), result));
         } else if (binary.right() instanceof MetricExpr.Scalar(double scalar)) {
-            for (Sample sample : lefts) add(sample, sample.value(), scalar, result);
+            left.forEach(step, sample -> add(sample, sample.value(), scalar, result));
         } else if (binary.operator() == Operator.OR) {
-            result.addAll(lefts);
-            result.addAll(filter(rights, lefts, false));
+            matches.forEachPartition(
+                    () -> {
+                        left.forEach(
+                                step,
+                                matches.isFirstPartition()
+                                        ? result.andThen(this::keep)
+                                        : this::keep);
+                        right.forEach(step, filter(false, result));
+                    });
         } else if (binary.operator().isSetOperator()) {
-            result.addAll(filter(lefts, rights, binary.operator() == Operator.AND));
+            matches.forEachPartition(
+                    () -> {
+                        right.forEach(step, this::keep);
+                        left.forEach(step, filter(binary.operator() == Operator.AND, result));
+                    });
         } else {
-            join(lefts, rights, result);
+            matches.forEachPartition(
+                    () -> {
+                        (swapped ? left : right).forEach(step, this::keep);
+                        (swapped ? right : left).forEach(step, join(result));
+                    });
         }
-        return result;
     }
 
-    private List<Sample> filter(List<Sample> samples, List<Sample> others, boolean keepsMatches) {
-        Set<Labels> present = keys.group(others).keySet();
-        return samples.stream()
-                .filter(sample -> present.contains(keys.of(sample)) == keepsMatches)
-                .toList();
+    private void keep(Sample sample) {
+        matches.add(keys.apply(sample.labels()), sample);
     }
 
-    private void join(List<Sample> lefts, List<Sample> rights, List<Sample> result) {
-        boolean swapped = binary.matching().cardinality() == MetricExpr.Cardinality.ONE_TO_MANY;
-        Map<Labels, List<Sample>> ones = keys.group(swapped ? lefts : rights);
+    private Consumer<Sample> filter(boolean keepsMatches, Consumer<Sample> result) {
+        return sample -> {
+            QueryWork.count(QueryWork.ITEM_STEPS);
+            Labels key = keys.apply(sample.labels());
+            if (matches.isInPartition(key) && matches.states().containsKey(key) == keepsMatches)
+                result.accept(sample);
+        };
+    }
+
+    private Consumer<Sample> join(Consumer<Sample> result) {
+        boolean oneToOne = binary.matching().cardinality() == MetricExpr.Cardinality.ONE_TO_ONE;
         var seen = new HashSet<Labels>();
-        for (Sample many : swapped ? rights : lefts) {
-            List<Sample> matches = ones.get(keys.of(many));
-            if (matches == null) continue;
-            Sample one = matches.getFirst();
-            Labels labels = resultLabels(many, one);
-            if (matches.size() > 1 || !seen.add(labels)) {
-                throw new QueryException(
-                        QueryException.Code.INVALID_QUERY,
-                        "The operator %s has several matches for the labels %s."
-                                .formatted(binary.operator().symbol(), keys.of(many).text()),
-                        "Aggregate the operands, or name the side with several series by group_left"
-                                + " or group_right.");
+        return many -> {
+            Labels key = keys.apply(many.labels());
+            Match one = matches.states().get(key);
+            if (one == null) return;
+            var sample =
+                    new Sample(
+                            oneToOne ? key : resultLabels(many, one),
+                            swapped ? one.value : many.value());
+            boolean repeats = oneToOne && ++one.uses > 1;
+            if (!oneToOne && resultsMayCollide) {
+                matches.reserveForPass(sample.bytes());
+                repeats = !seen.add(sample.labels());
             }
-            double leftValue = (swapped ? one : many).value();
-            add(new Sample(labels, leftValue), leftValue, (swapped ? many : one).value(), result);
-        }
+            if (one.samples > 1 || repeats) throw severalMatches(key);
+            add(sample, sample.value(), swapped ? many.value() : one.value, result);
+        };
     }
 
-    private Labels resultLabels(Sample many, Sample one) {
-        if (binary.matching().cardinality() == MetricExpr.Cardinality.ONE_TO_ONE)
-            return keys.of(many);
+    private QueryException severalMatches(Labels key) {
+        return new QueryException(
+                QueryException.Code.INVALID_QUERY,
+                "The operator %s has several matches for the labels %s."
+                        .formatted(binary.operator().symbol(), key.text()),
+                "Aggregate the operands, or name the side with several series by group_left"
+                        + " or group_right.");
+    }
+
+    private Labels resultLabels(Sample many, Match one) {
         if (binary.matching().copied().isEmpty()) return many.labels();
         Map<String, String> labels = many.labels().toMap();
-        Map<String, String> source = one.labels().toMap();
+        Map<String, String> source = one.labels.toMap();
         for (String name : binary.matching().copied())
             labels.put(name, source.getOrDefault(name, ""));
-        Labels result = Labels.of(labels);
-        if (combined.add(result)) budget.reserve(2 * QueryBudget.sizeOf(result.text()));
-        return result;
+        return Labels.of(labels);
     }
 
     /**
      * @param sample the labels of the result, and the value that a comparison keeps
      */
-    private void add(Sample sample, double leftValue, double rightValue, List<Sample> result) {
+    private void add(Sample sample, double leftValue, double rightValue, Consumer<Sample> result) {
+        QueryWork.count(QueryWork.ITEM_STEPS);
         double value = binary.operator().apply(leftValue, rightValue);
         if (!binary.operator().isComparison() || binary.returnsBool())
-            result.add(new Sample(sample.labels(), value));
-        else if (value == 1) result.add(sample);
+            result.accept(new Sample(sample.labels(), value));
+        else if (value == 1) result.accept(sample);
     }
 }

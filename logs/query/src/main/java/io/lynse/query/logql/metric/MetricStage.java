@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Evaluates a metric query on the coordinator. Each range function is a subquery. The stage gives
@@ -42,9 +43,11 @@ public final class MetricStage implements SourceStage {
     /** The memory in which the caller collects a point. */
     private static final int POINT_BYTES = 24;
 
+    private static final int POINTS_PER_RESERVATION = 128;
+
     /** A compiled expression, which each run of the query opens. */
     private interface Plan {
-        StepSource open(StageContext context);
+        StepSource open(MetricRun run);
     }
 
     private final Steps steps;
@@ -77,32 +80,31 @@ public final class MetricStage implements SourceStage {
                 var names = new HashSet<>(wanted);
                 if (!replace.source().isEmpty()) names.add(replace.source());
                 Plan operand = plan(replace.operand(), names);
-                yield context ->
-                        new LabelReplacement(replace, operand.open(context), context.budget());
+                yield run -> new LabelReplacement(replace, operand.open(run), run.labels());
             }
             case MetricExpr.Binary binary -> {
                 Set<String> names = binary.matching().labels().wantedNames(wanted);
                 Plan left = plan(binary.left(), names);
                 Plan right = plan(binary.right(), names);
-                yield context ->
+                yield run ->
                         new BinaryOperation(
-                                binary, left.open(context), right.open(context), context.budget());
+                                binary,
+                                left.open(run),
+                                right.open(run),
+                                run.labels(),
+                                run.budget());
             }
         };
     }
 
     private static Plan constant(double value) {
-        return _ -> _ -> List.of(new Sample(Labels.NONE, value));
+        return _ -> (_, consumer) -> consumer.accept(new Sample(Labels.NONE, value));
     }
 
     private Plan scan(MetricExpr.Range range, Set<String> wanted) {
         var scan = new RangeScan(range, wanted, steps);
         Subquery subquery = subqueries.apply(scan);
-        return context -> {
-            var windows = new SlidingWindows(scan, context.budget());
-            context.run(subquery, windows::add);
-            return windows;
-        };
+        return run -> run.open(scan, subquery);
     }
 
     /** The result has the labels that the selector tests once, for equality. */
@@ -113,11 +115,15 @@ public final class MetricStage implements SourceStage {
                     matcher.name(),
                     Objects.requireNonNullElse(matcher.onlyValue(), ""),
                     (_, _) -> "");
-        List<Sample> absent = List.of(new Sample(Labels.of(labels), 1));
+        var absent = new Sample(Labels.of(labels), 1);
         Plan scan = scan(range.groupedBy(Grouping.NO_LABELS), Set.of());
-        return context -> {
-            StepSource present = scan.open(context);
-            return step -> present.at(step).isEmpty() ? absent : List.of();
+        return run -> {
+            StepSource present = scan.open(run);
+            return (step, consumer) -> {
+                var samples = new ArrayList<Sample>();
+                present.forEach(step, samples::add);
+                if (samples.isEmpty()) consumer.accept(absent);
+            };
         };
     }
 
@@ -133,18 +139,20 @@ public final class MetricStage implements SourceStage {
                 plan(
                         groupedEarly(aggregate),
                         grouping.wantedNames(dropsOtherLabels ? Set.of() : wanted));
-        return context -> {
-            StepSource source = operand.open(context);
-            var keys = new GroupKeys(grouping, context.budget());
-            return step -> {
-                var result = new ArrayList<Sample>();
-                keys.group(source.at(step))
-                        .forEach(
-                                (group, samples) ->
-                                        result.addAll(
-                                                function.apply(group, samples, aggregate.count())));
-                return result;
-            };
+        return run -> {
+            StepSource source = operand.open(run);
+            UnaryOperator<Labels> keys = run.labels().groupsOf(grouping);
+            var groups =
+                    new PartitionedGroups<>(
+                            () -> VectorAccumulator.of(function, aggregate.count()), run.budget());
+            return (step, consumer) ->
+                    groups.forEachPartition(
+                            () -> {
+                                source.forEach(
+                                        step,
+                                        sample -> groups.add(keys.apply(sample.labels()), sample));
+                                groups.states().forEach((key, state) -> state.emit(key, consumer));
+                            });
         };
     }
 
@@ -172,32 +180,46 @@ public final class MetricStage implements SourceStage {
 
     @Override
     public void generate(StageContext context, Predicate<Map<String, Object>> consumer) {
-        StepSource source = root.open(context);
-        var lastSteps = new HashMap<Labels, Integer>();
-        long points = 0;
-        long omitted = 0;
-        for (int step = 0; step < steps.count(); step++) {
-            List<Sample> samples = source.at(step);
-            context.budget().reserve((long) POINT_BYTES * Math.min(samples.size(), SERIES_MAX));
-            for (Sample sample : samples) {
-                context.budget().checkDeadline(points + omitted);
-                if (lastSteps.size() == SERIES_MAX && !lastSteps.containsKey(sample.labels())) {
-                    if (omitted++ == 0 && !consumer.test(new HashMap<>(TOO_MANY_SERIES))) return;
-                    continue;
-                }
-                Integer lastStep = lastSteps.put(sample.labels(), step);
-                if (lastStep != null && lastStep == step) throw duplicateSeries();
-                if (lastStep == null) {
-                    // The caller keeps the labels of each series in a map.
-                    context.budget().reserve(QueryBudget.sizeOf(sample.labels().toMap()));
-                }
-                if (++points > POINTS_MAX) throw tooLarge(POINTS_MAX + " points");
-                var row = new LinkedHashMap<String, Object>();
-                row.put(LogEvent.TIME, Values.instant(steps.timeNanos(step)));
-                row.put(LABELS, sample.labels().text());
-                row.put(VALUE, Double.toString(sample.value()));
-                if (!consumer.test(row)) return;
+        StepSource source = root.open(new MetricRun(context, steps));
+        var result = new ResultRows(context.budget(), consumer);
+        for (; result.wanted && result.step < steps.count(); result.step++)
+            source.forEach(result.step, result::add);
+    }
+
+    /** Converts samples to rows, within the limits of a result. */
+    private final class ResultRows {
+        private final QueryBudget budget;
+        private final Predicate<Map<String, Object>> consumer;
+        private final Map<Labels, Integer> lastSteps = new HashMap<>();
+        private int step;
+        private long points;
+        private long omitted;
+        private boolean wanted = true;
+
+        ResultRows(QueryBudget budget, Predicate<Map<String, Object>> consumer) {
+            this.budget = budget;
+            this.consumer = consumer;
+        }
+
+        void add(Sample sample) {
+            if (!wanted) return;
+            budget.checkDeadline(points + omitted);
+            if (lastSteps.size() == SERIES_MAX && !lastSteps.containsKey(sample.labels())) {
+                if (omitted++ == 0) wanted = consumer.test(new HashMap<>(TOO_MANY_SERIES));
+                return;
             }
+            Integer lastStep = lastSteps.put(sample.labels(), step);
+            if (lastStep != null && lastStep == step) throw duplicateSeries();
+            // The caller keeps the labels of each series in a map.
+            if (lastStep == null) budget.reserve(QueryBudget.sizeOf(sample.labels().toMap()));
+            if (points % POINTS_PER_RESERVATION == 0)
+                budget.reserve((long) POINT_BYTES * POINTS_PER_RESERVATION);
+            if (++points > POINTS_MAX) throw tooLarge(POINTS_MAX + " points");
+            var row = new LinkedHashMap<String, Object>();
+            row.put(LogEvent.TIME, Values.instant(steps.timeNanos(step)));
+            row.put(LABELS, sample.labels().text());
+            row.put(VALUE, Double.toString(sample.value()));
+            wanted = consumer.test(row);
         }
     }
 

@@ -138,7 +138,8 @@ public final class RangeScan {
         Aggregation aggregation =
                 buckets != null
                         ? countByLabels(buckets, calls)
-                        : Aggregation.of(List.of(PANE, SERIES), calls);
+                        : Aggregation.of(List.of(PANE, SERIES), calls)
+                                .withFirstKeyOfTime(windows::paneOrder);
         stages.add((AggregateStage) () -> aggregation);
         return stages;
     }

@@ -1,9 +1,12 @@
 package io.lynse.query.logql.metric;
 
-import java.util.List;
+import java.util.function.Consumer;
 
 /** Evaluates one expression of a running query. Not thread-safe. */
 interface StepSource {
-    /** Returns the samples at a step. Steps must be requested in ascending order. */
-    List<Sample> at(int step);
+    /**
+     * Passes the samples of a step to the consumer. A step may be repeated until a later one is
+     * requested.
+     */
+    void forEach(int step, Consumer<Sample> consumer);
 }

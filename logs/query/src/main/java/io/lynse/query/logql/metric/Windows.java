@@ -44,10 +44,27 @@ record Windows(long fromNanos, long toNanos, long rangeNanos, long stepNanos, in
      * numbers.
      */
     long paneOf(long timeNanos) {
-        long elapsed = timeNanos - fromNanos;
-        long first = Math.max(0, Math.floorDiv(elapsed - rangeNanos, stepNanos) + 1);
-        long last = Math.min(count - 1, Math.floorDiv(elapsed, stepNanos));
+        long first = firstWindowAt(timeNanos);
+        long last = lastWindowAt(timeNanos);
         return first > last ? NO_PANE : first * count + last;
+    }
+
+    /** Equals {@link #paneOf} within windows, and never decreases between them. */
+    long paneOrder(long timeNanos) {
+        return firstWindowAt(timeNanos) * count + lastWindowAt(timeNanos);
+    }
+
+    private long firstWindowAt(long timeNanos) {
+        return Math.max(0, Math.floorDiv(timeNanos - fromNanos - rangeNanos, stepNanos) + 1);
+    }
+
+    private long lastWindowAt(long timeNanos) {
+        return Math.min(count - 1, Math.floorDiv(timeNanos - fromNanos, stepNanos));
+    }
+
+    /** Returns the first time in the window of a step. */
+    long startNanos(int step) {
+        return fromNanos + step * stepNanos;
     }
 
     long firstWindow(Pane pane) {
