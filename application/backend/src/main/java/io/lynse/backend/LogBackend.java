@@ -5,6 +5,7 @@ import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.LabelRouting;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
 
@@ -39,6 +40,11 @@ public interface LogBackend {
      */
     default boolean maySpread() {
         return true;
+    }
+
+    /** Returns which Loki entries are routed by their labels. */
+    default LabelRouting labelRouting() {
+        return LabelRouting.ALWAYS;
     }
 
     /** Returns the writer of deletions. */

@@ -15,6 +15,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.LabelRouting;
 import io.lynse.model.LogSettings;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ public abstract class EventCollector {
     private static final TextSlice DEFAULT_SOURCE_TYPE = TextSlice.of("raw");
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    /** Stands for the partition of the event's field {@code host}. */
+    private static final int BY_HOST_FIELD = -1;
+
     /** A field and its longest name, which the reused event keeps after its part has ended. */
     private static final int HEAP_PER_FIELD = 400;
 
@@ -41,6 +45,7 @@ public abstract class EventCollector {
     private final ActiveLogSettings settings;
     private final int partitionCount;
     private final GroupOffset contentIdOffset;
+    private final LabelRouting labelRouting;
     private final IngestMeters meters;
     private final RequestMemory memory;
     private final LineParser parser;
@@ -75,6 +80,7 @@ public abstract class EventCollector {
                         ? GroupOffset.NONE
                         : new GroupOffset.TimeSlices(
                                 TimeUnit.MILLISECONDS.toNanos(current.slicedFromMillis()));
+        labelRouting = backend.labelRouting();
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
         int shardCount = backend.shards().size();
         if (shardCount == 0) {
@@ -125,7 +131,7 @@ public abstract class EventCollector {
      * @param timeNanos the event's time, or {@link EpochTimes#NONE} for the receive time
      */
     public void add(long timeNanos, EventOrigin origin) {
-        addToBatch(timeNanos, origin, null);
+        addToBatch(timeNanos, origin, null, BY_HOST_FIELD);
     }
 
     /** The place of an event, under which an {@link IngestReport} lists its outcome. */
@@ -136,17 +142,40 @@ public abstract class EventCollector {
      * id.
      */
     public EventPlace add(long timeNanos, EventOrigin origin, @Nullable EventId id) {
-        PendingBatch batch = addToBatch(timeNanos, origin, id);
+        PendingBatch batch = addToBatch(timeNanos, origin, id, BY_HOST_FIELD);
         return new EventPlace(batch.id, batch.events - 1);
     }
 
-    private PendingBatch addToBatch(long timeNanos, EventOrigin origin, @Nullable EventId id) {
+    /** Returns which Loki entries are routed by their labels. It is the same for all events. */
+    public LabelRouting labelRouting() {
+        return labelRouting;
+    }
+
+    public int partitionOf(@Nullable TextSlice host) {
+        return HostPartition.of(host, partitionCount);
+    }
+
+    /**
+     * Like {@link #add(long, EventOrigin, EventId)}, but the event's fields do not select its
+     * group.
+     *
+     * @param partition a result of {@link #partitionOf}
+     */
+    public void addToPartition(
+            int partition, long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        addToBatch(timeNanos, origin, id, partition);
+    }
+
+    private PendingBatch addToBatch(
+            long timeNanos, EventOrigin origin, @Nullable EventId id, int partition) {
         event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
         setBuiltIn(LogEvent.HOST, origin.host(), null);
         setBuiltIn(LogEvent.SOURCE, origin.source(), DEFAULT_SOURCE);
         setBuiltIn(LogEvent.SOURCE_TYPE, origin.sourceType(), DEFAULT_SOURCE_TYPE);
 
-        PartBuilder parts = shards.get(shardOfEvent(timeNanos != EpochTimes.NONE, id != null));
+        int home = partition == BY_HOST_FIELD ? HostPartition.of(event, partitionCount) : partition;
+        PartBuilder parts =
+                shards.get(shardOfEvent(home, timeNanos != EpochTimes.NONE, id != null));
         long bytesBefore = parts.totalBytes();
         PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
         long addedBytes = parts.totalBytes() - bytesBefore;
@@ -157,13 +186,11 @@ public abstract class EventCollector {
         return batch;
     }
 
-    private int shardOfEvent(boolean ownTime, boolean hasId) {
+    private int shardOfEvent(int partition, boolean ownTime, boolean hasId) {
         // A content id includes the time. A given id can return with another time.
         GroupOffset rule =
                 !hasId ? offset : idKind == IdKind.CONTENT ? contentIdOffset : GroupOffset.NONE;
-        return Math.floorMod(
-                HostPartition.of(event, partitionCount) + rule.of(event.timeNanos(), ownTime),
-                shards.size());
+        return Math.floorMod(partition + rule.of(event.timeNanos(), ownTime), shards.size());
     }
 
     /** Is called after each event, with its encoded size. The size of a refused event is 0. */

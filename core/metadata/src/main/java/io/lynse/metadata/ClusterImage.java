@@ -3,6 +3,7 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LabelRouting;
 import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +44,9 @@ import java.util.stream.Collectors;
  * @param logSettings null until they are recorded. An owner of release 0.2.0 drops them, so no
  *     {@link Decision} may depend on them.
  * @param drops empty unless the image {@linkplain #recordsDrops records drops}
+ * @param labelRoutingFromMillis the event time, in Unix time, from which Loki entries are routed by
+ *     their labels; 0 if all are. It applies from {@link FormatLevel#LOG_LAYOUT} on, and then never
+ *     changes.
  */
 public record ClusterImage(
         String clusterId,
@@ -57,7 +62,8 @@ public record ClusterImage(
         @Nullable Topology topology,
         int formatLevel,
         @Nullable LogSettings logSettings,
-        DropRecords drops) {
+        DropRecords drops,
+        long labelRoutingFromMillis) {
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
@@ -104,7 +110,8 @@ public record ClusterImage(
                 topology,
                 FormatLevel.VECTORS,
                 null,
-                DropRecords.NONE);
+                DropRecords.NONE,
+                0);
     }
 
     /** Creates an image without a topology. */
@@ -237,7 +244,8 @@ public record ClusterImage(
                         : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
                 formatLevel,
                 logSettings,
-                drops);
+                drops,
+                labelRoutingFromMillis);
     }
 
     /** Returns this first image of a cluster with another format level. */
@@ -256,7 +264,15 @@ public record ClusterImage(
                 topology,
                 level,
                 logSettings,
-                drops);
+                drops,
+                labelRoutingFromMillis);
+    }
+
+    public LabelRouting labelRouting() {
+        if (formatLevel < FormatLevel.LOG_LAYOUT) return LabelRouting.NEVER;
+        return labelRoutingFromMillis == 0
+                ? LabelRouting.ALWAYS
+                : new LabelRouting(TimeUnit.MILLISECONDS.toNanos(labelRoutingFromMillis));
     }
 
     /** Returns whether the absence of a generation is no longer taken for its drop. */
@@ -288,7 +304,8 @@ public record ClusterImage(
                 topology,
                 formatLevel,
                 logSettings,
-                records);
+                records,
+                labelRoutingFromMillis);
     }
 
     /** Returns the ids of all listed generations. */

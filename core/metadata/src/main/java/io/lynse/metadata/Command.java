@@ -99,8 +99,15 @@ public sealed interface Command {
     /**
      * Records that every member, metadata owner and coordinator supports a format level. Has no
      * effect if the image has that level or a higher one.
+     *
+     * @param labelRoutingFromMillis becomes {@link ClusterImage#labelRoutingFromMillis} if the
+     *     image reaches {@link FormatLevel#LOG_LAYOUT} by this command
      */
-    record RaiseFormatLevel(int level) implements Command {}
+    record RaiseFormatLevel(int level, long labelRoutingFromMillis) implements Command {
+        public RaiseFormatLevel(int level) {
+            this(level, 0);
+        }
+    }
 
     /** Raises the next collection id to at least {@code next}. Requires format level 13. */
     record SkipCollectionIds(long next) implements Command {}

@@ -183,10 +183,10 @@ public sealed interface Decision {
                     next <= image.nextCollectionId()
                             ? noChange()
                             : accepted(new MetadataRecord.CollectionIdsSkipped(next));
-            case Command.RaiseFormatLevel(int level) ->
+            case Command.RaiseFormatLevel(int level, long fromMillis) ->
                     level <= image.formatLevel()
                             ? noChange()
-                            : accepted(new MetadataRecord.FormatLevelRaised(level));
+                            : accepted(new MetadataRecord.FormatLevelRaised(level, fromMillis));
             case Command.UpdateDescription(CollectionId id, String description) ->
                     onCollection(
                             image,

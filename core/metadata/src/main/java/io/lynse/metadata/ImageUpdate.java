@@ -2,6 +2,7 @@ package io.lynse.metadata;
 
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionId;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -31,6 +32,7 @@ final class ImageUpdate {
     private final Map<LeaseImage.Holder, CoordinatorImage> coordinators;
     private @Nullable Topology topology;
     private int formatLevel;
+    private long labelRoutingFromMillis;
     private @Nullable LogSettings logSettings;
 
     ImageUpdate(ClusterImage base) {
@@ -44,6 +46,7 @@ final class ImageUpdate {
         coordinators = new LinkedHashMap<>(base.coordinators());
         topology = base.topology();
         formatLevel = base.formatLevel();
+        labelRoutingFromMillis = base.labelRoutingFromMillis();
         logSettings = base.logSettings();
     }
 
@@ -72,7 +75,10 @@ final class ImageUpdate {
             case MetadataRecord.AliasesChanged(AliasChange change) -> changeAliases(change);
             case MetadataRecord.PropertiesChanged(CollectionId id, var edit) ->
                     change(id, old -> old.withProperties(edit.applyTo(old.properties())));
-            case MetadataRecord.FormatLevelRaised(int level) -> formatLevel = level;
+            case MetadataRecord.FormatLevelRaised(int level, long fromMillis) -> {
+                if (formatLevel < FormatLevel.LOG_LAYOUT) labelRoutingFromMillis = fromMillis;
+                formatLevel = level;
+            }
             case MetadataRecord.CollectionIdsSkipped(long next) -> nextCollectionId = next;
             case MetadataRecord.DescriptionUpdated(CollectionId id, String text) ->
                     change(id, old -> old.withDescription(text));
@@ -169,7 +175,8 @@ final class ImageUpdate {
                 topology,
                 formatLevel,
                 logSettings,
-                base.drops());
+                base.drops(),
+                labelRoutingFromMillis);
     }
 
     private NavigableSet<String> editDatabases() {

@@ -78,7 +78,11 @@ public sealed interface MetadataRecord {
     record PropertiesChanged(CollectionId collection, PropertyChange change)
             implements MetadataRecord {}
 
-    record FormatLevelRaised(int level) implements MetadataRecord {}
+    record FormatLevelRaised(int level, long labelRoutingFromMillis) implements MetadataRecord {
+        public FormatLevelRaised(int level) {
+            this(level, 0);
+        }
+    }
 
     record CollectionIdsSkipped(long next) implements MetadataRecord {}
 

@@ -80,7 +80,8 @@ public final class RestoredImage {
                 topology,
                 source.formatLevel(),
                 source.logSettings() == null ? null : source.logSettings().restored(),
-                source.drops());
+                source.drops(),
+                source.labelRoutingFromMillis());
     }
 
     /** Returns the image with a switch that only the checkpoints show. */

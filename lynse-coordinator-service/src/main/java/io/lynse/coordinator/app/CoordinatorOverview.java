@@ -18,6 +18,7 @@ import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.InventoryController;
 import io.lynse.http.upgrade.UpgradeController;
 import io.lynse.http.upgrade.UpgradeMetrics;
+import io.lynse.maintenance.retention.LogSettingsService;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -45,8 +46,14 @@ class CoordinatorOverview {
             MetadataAuthority authority,
             ClusterHealth health,
             ShardClients shards,
-            UnknownShardMonitor unknownShards) {
-        return new ClusterUpgrade(authority, health, shards, unknownShards::requireDropsApplied);
+            UnknownShardMonitor unknownShards,
+            LogSettingsService settings) {
+        return new ClusterUpgrade(
+                authority,
+                health,
+                shards,
+                unknownShards::requireDropsApplied,
+                settings::arrivalMillis);
     }
 
     @Bean

@@ -21,26 +21,35 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Finalizes a cluster's upgrade by recording the latest format level in the metadata. */
 public final class ClusterUpgrade implements Upgrade {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
+    /**
+     * Every coordinator must have the start of the routing by labels before such entries arrive.
+     */
+    private static final Duration LABEL_ROUTING_DELAY = Duration.ofMinutes(1);
+
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final ShardClients shards;
     private final Consumer<Deadline> requireDropsApplied;
+    private final LongSupplier clockMillis;
 
     public ClusterUpgrade(
             MetadataAuthority authority,
             ClusterHealth health,
             ShardClients shards,
-            Consumer<Deadline> requireDropsApplied) {
+            Consumer<Deadline> requireDropsApplied,
+            LongSupplier clockMillis) {
         this.authority = authority;
         this.health = health;
         this.shards = shards;
         this.requireDropsApplied = requireDropsApplied;
+        this.clockMillis = clockMillis;
     }
 
     @Override
@@ -62,7 +71,10 @@ public final class ClusterUpgrade implements Upgrade {
         Optional<LynseError> obstacle = obstacle(survey, image.coordinators().values());
         if (obstacle.isPresent()) throw new LynseException(obstacle.get());
         requireDropsApplied.accept(deadline);
-        authority.propose(new Command.RaiseFormatLevel(FormatLevel.CURRENT), deadline);
+        long labelRoutingFromMillis = clockMillis.getAsLong() + LABEL_ROUTING_DELAY.toMillis();
+        authority.propose(
+                new Command.RaiseFormatLevel(FormatLevel.CURRENT, labelRoutingFromMillis),
+                deadline);
         return true;
     }
 

@@ -73,6 +73,8 @@ public final class StateDocument {
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = of(image, false);
         if (image.formatLevel() > FormatLevel.VECTORS) document.put("version", VERSION_WITH_LEVEL);
+        if (image.labelRoutingFromMillis() != 0)
+            document.put("label_routing_from_millis", image.labelRoutingFromMillis());
         if (image.recordsDrops())
             document.put(
                     "dropped_ids", image.drops().ids().stream().map(CollectionId::value).toList());
@@ -267,7 +269,8 @@ public final class StateDocument {
                 new DropRecords(
                         document.get("dropped_ids").elements().stream()
                                 .map(id -> new CollectionId(id.integer(0L)))
-                                .toList()));
+                                .toList()),
+                document.get("label_routing_from_millis").integer(0L));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {

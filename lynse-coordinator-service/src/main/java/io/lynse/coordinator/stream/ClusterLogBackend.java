@@ -26,6 +26,7 @@ import io.lynse.metadata.Topology;
 import io.lynse.model.BlockExpiry;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LabelRouting;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.SkippedEvents;
@@ -243,6 +244,11 @@ public final class ClusterLogBackend
                         .allMatch(each -> each.formatLevel() >= FormatLevel.RESHARDING)
                 && image.groups().keySet().stream()
                         .noneMatch(group -> gate.hasOutdatedMember(FormatLevel.RESHARDING, group));
+    }
+
+    @Override
+    public LabelRouting labelRouting() {
+        return authority.image().labelRouting();
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.lynse.model.CollectionProperties;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.LabelRouting;
 import io.lynse.model.LogSettings;
 import io.lynse.model.PropertyChange;
 import io.lynse.model.RetentionRule;
@@ -110,6 +111,24 @@ class StateDocumentTest {
         assertThat(compact(image).get("version").asInt()).isEqualTo(2);
         assertThat(StateDocument.of(image, false)).containsEntry("version", 1);
         assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+    }
+
+    @Test
+    void theStartOfTheRoutingByLabelsIsSetOnceAndRoundTrips() {
+        ClusterImage older = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY);
+        ClusterImage image =
+                older.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT, 7));
+        ClusterImage later =
+                image.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT + 1, 9));
+
+        assertThat(IMAGE.withFormatLevel(FormatLevel.LOG_LAYOUT).labelRouting())
+                .isEqualTo(LabelRouting.ALWAYS);
+        assertThat(older.labelRouting()).isEqualTo(LabelRouting.NEVER);
+        assertThat(List.of(image, later, image.recovered()))
+                .extracting(ClusterImage::labelRouting)
+                .containsOnly(new LabelRouting(7_000_000));
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+        assertThat(ImageWire.fromBytes(ImageWire.toBytes(image))).isEqualTo(image);
     }
 
     @Test

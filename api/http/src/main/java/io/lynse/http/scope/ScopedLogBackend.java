@@ -8,6 +8,7 @@ import io.lynse.http.auth.KeyScope;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
+import io.lynse.model.LabelRouting;
 import io.lynse.query.api.QueryShard;
 
 import java.util.HexFormat;
@@ -37,6 +38,11 @@ public final class ScopedLogBackend implements LogBackend {
     @Override
     public boolean allNodesRotate() {
         return all.allNodesRotate();
+    }
+
+    @Override
+    public LabelRouting labelRouting() {
+        return all.labelRouting();
     }
 
     @Override

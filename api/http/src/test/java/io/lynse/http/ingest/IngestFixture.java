@@ -12,6 +12,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.http.TestServer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.LabelRouting;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     public final List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
 
     /** Each part as {@code shard/number:events}. */
-    final List<String> parts = new CopyOnWriteArrayList<>();
+    public final List<String> parts = new CopyOnWriteArrayList<>();
 
     final List<Long> digests = new CopyOnWriteArrayList<>();
     public volatile @Nullable LynseError failure;
@@ -57,6 +58,7 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     final List<Boolean> rotatable = new CopyOnWriteArrayList<>();
 
     volatile boolean maySpread = true;
+    public volatile LabelRouting labelRouting = LabelRouting.ALWAYS;
 
     /** Whether the groups fail after they may have stored the events. */
     volatile boolean outcomeUnknown;
@@ -71,6 +73,7 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
         digests.clear();
         rotatable.clear();
         failure = null;
+        labelRouting = LabelRouting.ALWAYS;
         maySpread = true;
         outcomeUnknown = false;
     }
@@ -89,6 +92,11 @@ public final class IngestFixture implements LogBackend, AutoCloseable {
     @Override
     public List<QueryShard> shards() {
         return Collections.nCopies(3, EMPTY_SHARD);
+    }
+
+    @Override
+    public LabelRouting labelRouting() {
+        return labelRouting;
     }
 
     @Override

@@ -51,6 +51,7 @@ final class PushEvents {
     private Map<String, TextSlice> labelFields = Map.of();
     private EventOrigin origin;
     private @Nullable TextSlice fallbackHost;
+    private int labelPartition;
     private @Nullable String labelFailure;
 
     /** Decodes one part of the request. */
@@ -97,6 +98,7 @@ final class PushEvents {
         fallbackHost = null;
         for (String name : FALLBACK_HOSTS.reversed())
             fallbackHost = labels.getOrDefault(name, fallbackHost);
+        labelPartition = request.partitionOf(origin.host() != null ? origin.host() : fallbackHost);
     }
 
     /** Returns the default origin if the label is not a valid stream name. */
@@ -147,10 +149,13 @@ final class PushEvents {
         metadataFields.forEach((name, value) -> set(event, name, value));
         if (fallbackHost != null && event.find(LogEvent.HOST) == null)
             set(event, LogEvent.HOST, fallbackHost);
-        request.add(
-                entry.timeNanos() != 0 ? entry.timeNanos() : lineTime,
-                withBuiltIns(origin, metadata),
-                ids.of(entry));
+        long time = entry.timeNanos() != 0 ? entry.timeNanos() : lineTime;
+        EventOrigin entryOrigin = withBuiltIns(origin, metadata);
+        if (request.labelRouting().appliesTo(entry.timeNanos())) {
+            request.addToPartition(labelPartition, time, entryOrigin, ids.of(entry));
+        } else {
+            request.add(time, entryOrigin, ids.of(entry));
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.airlift.compress.v3.snappy.SnappyJavaCompressor;
 import io.lynse.error.LynseError;
 import io.lynse.http.ingest.IngestFixture;
+import io.lynse.model.LabelRouting;
 import io.lynse.shippers.ShipperRoutes;
 
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,43 @@ class LokiPushIT {
         return Arrays.copyOf(
                 out,
                 compressor.compress(message.toByteArray(), 0, message.size(), out, 0, out.length));
+    }
+
+    /** Pushes lines whose hosts have three different home groups, and returns the parts. */
+    private static List<String> pushThreeHosts(LabelRouting routing, long nanos) {
+        LOGS.reset();
+        LOGS.labelRouting = routing;
+        String entries =
+                "['T','host=web2'],['T','Jun 14 15:16:01 web6 sshd[1]:"
+                    + " closed'],['T','ok',{'host':'web1'}]";
+        assertThat(push(json("'node':'n'", entries.replace("T", "" + nanos))).statusCode())
+                .isEqualTo(204);
+        assertThat(LOGS.events)
+                .extracting(event -> event.get("host"))
+                .containsExactlyInAnyOrder("web2", "web6", "web1");
+        return List.copyOf(LOGS.parts);
+    }
+
+    @Test
+    void theLabelsAloneSelectTheGroupInANewCluster() {
+        push(json("'node':'n'", ENTRY, ENTRY, ENTRY));
+        List<String> ofNode = List.copyOf(LOGS.parts);
+
+        assertThat(pushThreeHosts(LabelRouting.ALWAYS, 1_000_000_000_000_000_000L))
+                .hasSize(1)
+                .isEqualTo(ofNode);
+        assertThat(pushThreeHosts(LabelRouting.ALWAYS, 0)).isEqualTo(ofNode);
+    }
+
+    @Test
+    void aFinalizationMovesOnlyEntriesWithLaterTimestamps() {
+        long start = 1_700_000_000_000_000_000L;
+        var finalized = new LabelRouting(start);
+
+        assertThat(pushThreeHosts(LabelRouting.NEVER, Long.MAX_VALUE)).hasSize(3);
+        assertThat(pushThreeHosts(finalized, 0)).hasSize(3);
+        assertThat(pushThreeHosts(finalized, start - 1)).hasSize(3);
+        assertThat(pushThreeHosts(finalized, start)).hasSize(1);
     }
 
     @Test

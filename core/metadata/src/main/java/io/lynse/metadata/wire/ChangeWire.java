@@ -66,7 +66,8 @@ public final class ChangeWire {
             }
             case MetadataRecord.CollectionIdsSkipped(long next) ->
                     out.setCollectionIdsSkipped(next);
-            case MetadataRecord.FormatLevelRaised(int level) -> out.setFormatLevelRaised(level);
+            case MetadataRecord.FormatLevelRaised(int level, long fromMillis) ->
+                    out.setFormatLevelRaised(level).setLabelRoutingFromMillis(fromMillis);
             case MetadataRecord.DescriptionUpdated(var id, var text) ->
                     out.getDescriptionUpdatedBuilder()
                             .setCollectionId(id.value())
@@ -184,7 +185,8 @@ public final class ChangeWire {
             case COLLECTION_IDS_SKIPPED ->
                     new MetadataRecord.CollectionIdsSkipped(message.getCollectionIdsSkipped());
             case FORMAT_LEVEL_RAISED ->
-                    new MetadataRecord.FormatLevelRaised(message.getFormatLevelRaised());
+                    new MetadataRecord.FormatLevelRaised(
+                            message.getFormatLevelRaised(), message.getLabelRoutingFromMillis());
             case DESCRIPTION_UPDATED ->
                     new MetadataRecord.DescriptionUpdated(
                             new CollectionId(message.getDescriptionUpdated().getCollectionId()),

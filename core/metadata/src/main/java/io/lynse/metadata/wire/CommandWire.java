@@ -88,7 +88,8 @@ public final class CommandWire {
             case Command.FinishResharding(var origin, long version) ->
                     out.getFinishReshardingBuilder().setOrigin(origin.value()).setVersion(version);
             case Command.SkipCollectionIds(long next) -> out.setSkipCollectionIds(next);
-            case Command.RaiseFormatLevel(int level) -> out.setRaiseFormatLevel(level);
+            case Command.RaiseFormatLevel(int level, long fromMillis) ->
+                    out.setRaiseFormatLevel(level).setLabelRoutingFromMillis(fromMillis);
             case Command.UpdateDescription(var id, var text) ->
                     out.getUpdateDescriptionBuilder()
                             .setCollectionId(id.value())
@@ -245,7 +246,9 @@ public final class CommandWire {
                             message.getFinishResharding().getVersion());
             case SKIP_COLLECTION_IDS ->
                     new Command.SkipCollectionIds(message.getSkipCollectionIds());
-            case RAISE_FORMAT_LEVEL -> new Command.RaiseFormatLevel(message.getRaiseFormatLevel());
+            case RAISE_FORMAT_LEVEL ->
+                    new Command.RaiseFormatLevel(
+                            message.getRaiseFormatLevel(), message.getLabelRoutingFromMillis());
             case UPDATE_DESCRIPTION ->
                     new Command.UpdateDescription(
                             new CollectionId(message.getUpdateDescription().getCollectionId()),

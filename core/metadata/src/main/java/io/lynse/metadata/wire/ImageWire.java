@@ -83,7 +83,8 @@ public final class ImageWire {
                         .addAllDatabases(image.databases())
                         .setNextCollectionId(image.nextCollectionId())
                         .setLease(lease(image.lease()))
-                        .setFormatLevel(image.formatLevel());
+                        .setFormatLevel(image.formatLevel())
+                        .setLabelRoutingFromMillis(image.labelRoutingFromMillis());
         if (image.formatLevel() >= FormatLevel.ATTACHMENTS) out.addCollections(FORMAT_MARKER);
         image.collections()
                 .values()
@@ -158,7 +159,8 @@ public final class ImageWire {
                         ? LogSettingsWire.settings(message.getLogSettings())
                         : null,
                 new DropRecords(
-                        message.getDroppedIdsList().stream().map(CollectionId::new).toList()));
+                        message.getDroppedIdsList().stream().map(CollectionId::new).toList()),
+                message.getLabelRoutingFromMillis());
     }
 
     static MetadataCollection collection(CollectionImage collection) {

@@ -163,6 +163,7 @@ class MetadataWireTest {
                     new Command.CreateVectorField(ONE, FIELD),
                     new Command.SetVectorFieldIndex(ONE, "image", HNSW, FIELD.parameters()),
                     new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS),
+                    new Command.RaiseFormatLevel(FormatLevel.LOG_LAYOUT, 5),
                     new Command.AnnounceCoordinator(
                             HOLDER, "http://c:7637", FormatLevel.ATTACHMENTS),
                     new Command.CreateDatabase("db"),
@@ -219,6 +220,7 @@ class MetadataWireTest {
                     new MetadataRecord.PropertiesChanged(ONE, PROPERTIES),
                     new MetadataRecord.VectorFieldSet(ONE, FIELD),
                     new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS),
+                    new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT, 5),
                     new MetadataRecord.CoordinatorAnnounced(
                             new CoordinatorImage(
                                     HOLDER, "http://c:7637", 1, FormatLevel.ATTACHMENTS)),

@@ -163,6 +163,9 @@ class SpreadEventsIT {
         for (int batch = 0; batch < BATCHES; batch++)
             SpreadProtocol.LOKI.store(
                     via(leader, "early"), batch(batch), now.minusSeconds(batch), HOST, null);
+        List<Long> start = eventsByGroup();
+        pushLinesWithHosts(via(leader, "hosts"), now);
+        assertThat(growthSince(start)).as("the routing of release 0.5.0").doesNotContain(0L);
         assertThat(standby.api().post(FINALIZE, Map.of()).status()).isEqualTo(503);
         assertThat(hasSlices(authority(leader).image())).isFalse();
 
@@ -174,6 +177,20 @@ class SpreadEventsIT {
             SpreadProtocol.LOKI.store(
                     via(standby, "early"), batch(batch), now.minusSeconds(batch), HOST, null);
         assertThat(via(leader, "early").stored()).isEqualTo(numbers(0, EVENTS));
+        pushLinesWithHosts(via(standby, "hosts"), now);
+        assertThat(via(leader, "hosts").count()).isEqualTo(BATCH);
+    }
+
+    @Test
+    @Order(3)
+    void hostsInTheLinesDoNotSplitAPushAfterTheFinalization() throws IOException {
+        startSlices();
+        List<Long> start = eventsByGroup();
+        pushLinesWithHosts(via(leader, "labels"), LATER);
+        pushLinesWithHosts(via(standby, "labels"), LATER);
+
+        assertThat(growthSince(start)).containsExactlyInAnyOrder(0L, 0L, (long) BATCH);
+        assertThat(inQueryOrder(via(leader, "labels"))).isEqualTo(batch(0));
     }
 
     @ParameterizedTest
@@ -347,6 +364,16 @@ class SpreadEventsIT {
                     timeOfBatch(batch),
                     host,
                     keyed ? events.stream() + "-" + batch : null);
+    }
+
+    private static void pushLinesWithHosts(NumberedEvents events, Instant time) throws IOException {
+        String nanos = time.getEpochSecond() + "000000000";
+        List<List<String>> values =
+                batch(0).stream().map(n -> List.of(nanos, "host=web" + n + " n=" + n)).toList();
+        Map<String, String> labels = Map.of("index", events.stream(), "node", "a");
+        Map<String, ?> body =
+                Map.of("streams", List.of(Map.of("stream", labels, "values", values)));
+        assertThat(events.api().post("/loki/api/v1/push", body).status()).isEqualTo(204);
     }
 
     /** Sends a part of a log as {@code lynse ingest} does, and returns the next context. */
