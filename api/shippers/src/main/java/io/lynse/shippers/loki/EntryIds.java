@@ -32,7 +32,7 @@ final class EntryIds {
         if (entry.timeNanos() == 0) return null;
         hasher.put(labelsId).put(entry.timeNanos());
         put(entry.line());
-        return finishWith(entry.metadata().values());
+        return finishWith(entry.metadata());
     }
 
     private EventId finishWith(SortedMap<String, TextSlice> pairs) {

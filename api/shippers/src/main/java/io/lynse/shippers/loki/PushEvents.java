@@ -18,13 +18,14 @@ import io.lynse.ingest.TextSlice;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 
 /**
  * Converts the entries of one push request to events. An invalid entry is refused alone, and
@@ -43,12 +44,17 @@ final class PushEvents {
     /** Decoding copies a text when it repairs UTF-8, and again when it resolves escapes. */
     private static final int HEAP_PER_ENCODED_BYTE = 4;
 
+    /** One charge for the whole request covers the decoding of entries up to this size. */
+    private static final int SMALL_ENTRY_BYTES_MAX = 2 << 10;
+
+    private record PushedField(String name, TextSlice value) {}
+
     private final IngestRequest request;
     private final EventOrigin defaults;
     private final boolean hasTenant;
     private final EntryIds ids = new EntryIds();
     private SortedMap<String, TextSlice> labels = Collections.emptySortedMap();
-    private Map<String, TextSlice> labelFields = Map.of();
+    private List<PushedField> labelFields = List.of();
     private EventOrigin origin;
     private @Nullable TextSlice fallbackHost;
     private int labelPartition;
@@ -65,6 +71,7 @@ final class PushEvents {
         this.hasTenant = hasTenant;
         origin = defaults;
         request.setIdKind(IdKind.CONTENT);
+        request.memory().countHeap((long) HEAP_PER_ENCODED_BYTE * SMALL_ENTRY_BYTES_MAX);
     }
 
     ParsePacer pacer() {
@@ -122,7 +129,10 @@ final class PushEvents {
         }
         // The charge is capped, so that an oversized entry does not fail the whole request.
         long heapBytes =
-                (long) HEAP_PER_ENCODED_BYTE * Math.min(encodedBytes, IngestLimits.LINE_BYTES_MAX);
+                encodedBytes <= SMALL_ENTRY_BYTES_MAX
+                        ? 0
+                        : (long) HEAP_PER_ENCODED_BYTE
+                                * Math.min(encodedBytes, IngestLimits.LINE_BYTES_MAX);
         request.memory().countHeap(heapBytes);
         try {
             request.pacer().advance(encodedBytes);
@@ -140,16 +150,17 @@ final class PushEvents {
             request.fail(IngestLimits.LINE_TOO_LONG);
             return;
         }
-        SortedMap<String, TextSlice> metadata = withoutLabelNames(entry.metadata().values());
-        Map<String, TextSlice> metadataFields = fields(metadata, PushedLabels.METADATA);
+        SortedMap<String, TextSlice> metadata = withoutLabelNames(entry.metadata());
+        List<PushedField> metadataFields = fields(metadata, PushedLabels.METADATA);
         LogEvent event = request.start(entry.line());
-        long lineTime = request.parser().parse(event);
+        long time = entry.timeNanos();
+        if (time == 0) time = request.parser().parse(event);
+        else request.parser().parseFields(event);
         truncate(event, FieldExtractor.FIELDS_MAX - labelFields.size() - metadataFields.size());
-        labelFields.forEach((name, value) -> set(event, name, value));
-        metadataFields.forEach((name, value) -> set(event, name, value));
+        setAll(event, labelFields);
+        setAll(event, metadataFields);
         if (fallbackHost != null && event.find(LogEvent.HOST) == null)
             set(event, LogEvent.HOST, fallbackHost);
-        long time = entry.timeNanos() != 0 ? entry.timeNanos() : lineTime;
         EventOrigin entryOrigin = withBuiltIns(origin, metadata);
         if (request.labelRouting().appliesTo(entry.timeNanos())) {
             request.addToPartition(labelPartition, time, entryOrigin, ids.of(entry));
@@ -180,19 +191,22 @@ final class PushEvents {
     }
 
     /** Returns the pairs that become ordinary fields, and the field that lists the pushed names. */
-    private static Map<String, TextSlice> fields(
-            SortedMap<String, TextSlice> pairs, String listName) {
-        if (pairs.isEmpty()) return Map.of();
-        var fields = new LinkedHashMap<>(pairs);
-        fields.remove(LogEvent.INDEX);
-        if (!fields.isEmpty())
-            fields.put(
-                    listName, TextSlice.of(String.join(PushedLabels.SEPARATOR, fields.keySet())));
-        fields.keySet().removeAll(ORIGIN_NAMES);
+    private static List<PushedField> fields(SortedMap<String, TextSlice> pairs, String listName) {
+        if (pairs.isEmpty()) return List.of();
+        var fields = new ArrayList<PushedField>(pairs.size() + 1);
+        var names = new StringJoiner(PushedLabels.SEPARATOR);
+        pairs.forEach(
+                (name, value) -> {
+                    if (!name.equals(LogEvent.INDEX)) names.add(name);
+                    if (!ORIGIN_NAMES.contains(name)) fields.add(new PushedField(name, value));
+                });
+        if (names.length() > 0)
+            fields.add(new PushedField(listName, TextSlice.of(names.toString())));
         return fields;
     }
 
     private static EventOrigin withBuiltIns(EventOrigin origin, Map<String, TextSlice> pairs) {
+        if (pairs.isEmpty()) return origin;
         return new EventOrigin(
                 origin.stream(),
                 pairs.getOrDefault(LogEvent.HOST, origin.host()),
@@ -206,6 +220,10 @@ final class PushEvents {
         var excess = new HashSet<LogEvent.Field>();
         for (int i = fieldsMax; i < event.fieldCount(); i++) excess.add(event.field(i));
         event.removeIf(excess::contains);
+    }
+
+    private static void setAll(LogEvent event, List<PushedField> fields) {
+        for (PushedField field : fields) set(event, field.name(), field.value());
     }
 
     private static void set(LogEvent event, String name, TextSlice value) {

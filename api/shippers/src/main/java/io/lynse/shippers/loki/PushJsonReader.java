@@ -23,6 +23,14 @@ import java.util.Set;
 final class PushJsonReader {
     private static final int NAME_BYTES_MAX = 16;
     private static final String UNKNOWN_MEMBER = "";
+    private static final Set<String> REQUEST_MEMBERS = Set.of("streams");
+    private static final Set<String> STREAM_MEMBERS =
+            Set.of("stream", "labels", "values", "entries");
+    private static final Set<String> ENTRY_MEMBERS = Set.of("ts", "line");
+
+    /** Replaces the text of a member that was read in place. No JSON value is empty. */
+    private static final TextSlice ALREADY_READ = TextSlice.of("");
+
     private static final TextSlice NO_LABELS = TextSlice.of("{}");
     private static final String ENTRY_SHAPE =
             "expected [timestamp, line] or [timestamp, line, metadata]";
@@ -42,26 +50,50 @@ final class PushJsonReader {
      */
     void read(byte[] body) throws IOException {
         var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
-        TextSlice list = members(json, Set.of("streams")).get("streams");
+        var members = new HashMap<String, TextSlice>();
+        json.forEachMember(
+                member -> {
+                    String name = nameOf(member, REQUEST_MEMBERS);
+                    if (name.equals("streams")) {
+                        putOnce(members, name, ALREADY_READ);
+                        json.forEachElement(() -> readStream(json));
+                    } else {
+                        putOnce(members, name, json.nextValue());
+                    }
+                });
         json.expectEnd();
-        if (list == null) throw new JsonSyntaxException("the member streams is missing");
-        var streams = json.open(list);
-        streams.forEachElement(() -> readStream(streams));
+        if (!members.containsKey("streams"))
+            throw new JsonSyntaxException("the member streams is missing");
     }
 
     private void readStream(JsonOutline json) throws IOException {
-        Map<String, TextSlice> members =
-                members(json, Set.of("stream", "labels", "values", "entries"));
-        TextSlice labels =
-                members.getOrDefault("stream", members.getOrDefault("labels", NO_LABELS));
+        var members = new HashMap<String, TextSlice>();
+        json.forEachMember(
+                member -> {
+                    String name = nameOf(member, STREAM_MEMBERS);
+                    TextSlice labels = members.get("stream");
+                    // In the usual order of the members, the entries need no second pass.
+                    if (labels != null && name.equals("values")) {
+                        putOnce(members, name, ALREADY_READ);
+                        readEntries(labels, json);
+                    } else {
+                        putOnce(members, name, json.nextValue());
+                    }
+                });
         TextSlice list = members.getOrDefault("values", members.get("entries"));
         if (list == null) {
             // Go encodes an empty list as null. An unknown member could be a misspelled list.
             if (!members.containsKey(UNKNOWN_MEMBER)) return;
             throw new JsonSyntaxException("a stream has no member values");
         }
+        if (list.length() == 0) return;
+        readEntries(
+                members.getOrDefault("stream", members.getOrDefault("labels", NO_LABELS)),
+                json.open(list));
+    }
+
+    private void readEntries(TextSlice labels, JsonOutline entries) throws IOException {
         events.startStream(labels.length(), () -> labels(labels.repair().json()));
-        var entries = json.open(list);
         entries.forEachElement(
                 () -> {
                     TextSlice entry = entries.nextValue();
@@ -84,19 +116,21 @@ final class PushJsonReader {
         long time = time(json);
         if (!json.nextElement()) throw new InvalidPushException(ENTRY_SHAPE);
         TextSlice line = text(json);
-        if (!json.nextElement()) return new PushEntry(time, line, new LabelSet());
+        if (!json.nextElement()) return new PushEntry(time, line);
         LabelSet metadata = labels(json);
         if (json.nextElement()) throw new InvalidPushException(ENTRY_SHAPE);
-        return new PushEntry(time, line, metadata);
+        return new PushEntry(time, line, metadata.values());
     }
 
     private PushEntry objectEntry(TextSlice text) throws IOException {
-        Map<String, TextSlice> members =
-                members(new JsonOutline(text, events.pacer()), Set.of("ts", "line"));
+        var members = new HashMap<String, TextSlice>();
+        var json = new JsonOutline(text, events.pacer());
+        json.forEachMember(
+                member -> putOnce(members, nameOf(member, ENTRY_MEMBERS), json.nextValue()));
         TextSlice time = members.get("ts");
         TextSlice line = members.get("line");
         if (time == null || line == null) throw new InvalidPushException(ENTRY_SHAPE);
-        return new PushEntry(time(time.json()), text(line.json()), new LabelSet());
+        return new PushEntry(time(time.json()), text(line.json()));
     }
 
     private long time(JsonCursor json) {
@@ -127,21 +161,15 @@ final class PushJsonReader {
         return isNull ? TextSlice.of("") : TextSlice.of(json);
     }
 
-    /**
-     * Reads an object, and returns the JSON text of the wanted members. The last other member has
-     * the name {@link #UNKNOWN_MEMBER}.
-     */
-    private static Map<String, TextSlice> members(JsonOutline json, Set<String> wanted)
-            throws IOException {
-        var members = new HashMap<String, TextSlice>();
-        json.forEachMember(
-                member -> {
-                    String name = member.textLength() > NAME_BYTES_MAX ? "" : member.name();
-                    TextSlice value = json.nextValue();
-                    if (!wanted.contains(name)) members.put(UNKNOWN_MEMBER, value);
-                    else if (members.put(name, value) != null)
-                        throw new JsonSyntaxException("the member " + name + " is repeated");
-                });
-        return members;
+    /** Returns a member's name, or {@link #UNKNOWN_MEMBER}. */
+    private static String nameOf(JsonCursor member, Set<String> known) {
+        if (member.textLength() > NAME_BYTES_MAX) return UNKNOWN_MEMBER;
+        String name = member.name();
+        return known.contains(name) ? name : UNKNOWN_MEMBER;
+    }
+
+    private static void putOnce(Map<String, TextSlice> members, String name, TextSlice value) {
+        if (members.put(name, value) != null && !name.equals(UNKNOWN_MEMBER))
+            throw new JsonSyntaxException("the member " + name + " is repeated");
     }
 }

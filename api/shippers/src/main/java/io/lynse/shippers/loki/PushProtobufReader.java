@@ -57,7 +57,7 @@ final class PushProtobufReader {
     private static PushEntry entry(ByteBuffer message) throws IOException {
         long time = 0;
         TextSlice line = NO_TEXT;
-        var metadata = new LabelSet();
+        LabelSet metadata = null;
         CodedInputStream in = open(message);
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
@@ -66,12 +66,15 @@ final class PushProtobufReader {
                 case (ENTRY_LINE << 3) | BYTES -> line = slice(in.readByteBuffer()).repair();
                 case (ENTRY_METADATA << 3) | BYTES -> {
                     ByteBuffer pair = in.readByteBuffer();
+                    if (metadata == null) metadata = new LabelSet();
                     metadata.put(text(pair, PAIR_NAME).text(), text(pair, PAIR_VALUE).repair());
                 }
                 default -> in.skipField(tag);
             }
         }
-        return new PushEntry(time, line, metadata);
+        return metadata == null
+                ? new PushEntry(time, line)
+                : new PushEntry(time, line, metadata.values());
     }
 
     private static long nanos(Timestamp time) {

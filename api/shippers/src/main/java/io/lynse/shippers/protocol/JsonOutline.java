@@ -2,6 +2,7 @@ package io.lynse.shippers.protocol;
 
 import io.lynse.events.extract.JsonCursor;
 import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.events.model.ByteWords;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.ingest.TextSlice;
 
@@ -111,6 +112,7 @@ public final class JsonOutline {
     private void skipRestOfString() {
         for (int i = position; has(i); ) {
             for (int stop = stepEnd; i < stop; i++) {
+                i = skipPlainWords(i, stop);
                 if (input[i] == '"') {
                     position = i + 1;
                     return;
@@ -119,6 +121,17 @@ public final class JsonOutline {
             }
         }
         throw expected("a string with a closing quote");
+    }
+
+    /** Skips bytes that are neither quotes nor backslashes. The result is below {@code stop}. */
+    private int skipPlainWords(int from, int stop) {
+        int at = from;
+        for (; at < stop - Long.BYTES; at += Long.BYTES) {
+            long word = ByteWords.get(input, at);
+            long marks = ByteWords.markEqual(word, '"') | ByteWords.markEqual(word, '\\');
+            if (marks != 0) return at + ByteWords.firstMarked(marks);
+        }
+        return at;
     }
 
     /** Returns whether the text has a byte at the index. */

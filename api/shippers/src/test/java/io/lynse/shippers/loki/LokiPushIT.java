@@ -31,6 +31,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 class LokiPushIT {
@@ -118,7 +120,7 @@ class LokiPushIT {
         LOGS.labelRouting = routing;
         String entries =
                 "['T','host=web2'],['T','Jun 14 15:16:01 web6 sshd[1]:"
-                    + " closed'],['T','ok',{'host':'web1'}]";
+                        + " closed'],['T','ok',{'host':'web1'}]";
         assertThat(push(json("'node':'n'", entries.replace("T", "" + nanos))).statusCode())
                 .isEqualTo(204);
         assertThat(LOGS.events)
@@ -147,6 +149,30 @@ class LokiPushIT {
         assertThat(pushThreeHosts(finalized, 0)).hasSize(3);
         assertThat(pushThreeHosts(finalized, start - 1)).hasSize(3);
         assertThat(pushThreeHosts(finalized, start)).hasSize(1);
+    }
+
+    @Test
+    void labelsBeforeTheEntriesGiveTheSameEventsWithEscapesAtAnyOffset() {
+        String entries =
+                IntStream.range(0, 20)
+                        .mapToObj(n -> ENTRY.replace("ok", "x".repeat(n) + "\\']\\\\"))
+                        .collect(Collectors.joining(","));
+        push(json("'job':'a'", entries));
+        List<Map<String, Object>> expected = List.copyOf(LOGS.events);
+        LOGS.reset();
+
+        push("{'streams':[{'stream':{'job':'a'},'values':[" + entries + "],'other':1}]}");
+
+        assertThat(LOGS.events).hasSize(20).isEqualTo(expected);
+        assertThat(LOGS.events.getFirst()).containsEntry("_raw", "\"]\\");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "}]} x", ",'values':[]}]}", ",'stream':{}}]}", "}],'streams':[]}"})
+    void anInvalidEndStoresNoneOfTheEarlierEntries(String end) {
+        assertThat(push("{'streams':[{'stream':{},'values':[" + ENTRY + "]" + end).statusCode())
+                .isEqualTo(400);
+        assertThat(LOGS.events).isEmpty();
     }
 
     @Test

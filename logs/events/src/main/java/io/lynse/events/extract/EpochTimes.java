@@ -12,7 +12,9 @@ public final class EpochTimes {
     static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private static final int NUMBER_BYTES_MAX = 64;
-    private static final int DIGITS_ALWAYS_LONG = 18;
+
+    /** A number of this many digits fits 64 bits, so an overflow makes it negative. */
+    private static final int UNSIGNED_LONG_DIGITS = 19;
 
     private static final long YEAR_2000_SECONDS = 946_684_800;
     private static final long SECONDS_AHEAD_MAX = 10L * 365 * 86_400;
@@ -28,7 +30,7 @@ public final class EpochTimes {
     public static long parse(byte[] bytes, int offset, int length) {
         if (length == 0 || length > NUMBER_BYTES_MAX) return NONE;
         long integer = 0;
-        boolean plain = length <= DIGITS_ALWAYS_LONG;
+        boolean plain = length <= UNSIGNED_LONG_DIGITS;
         for (int i = offset; i < offset + length; i++) {
             byte next = bytes[i];
             if (next >= '0' && next <= '9') {
@@ -40,6 +42,7 @@ public final class EpochTimes {
             }
         }
         if (plain) {
+            if (integer < 0) return NONE;
             long unit = nanosPerUnit(integer);
             return integer > Long.MAX_VALUE / unit ? NONE : integer * unit;
         }

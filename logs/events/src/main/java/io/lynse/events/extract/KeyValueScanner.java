@@ -18,8 +18,9 @@ final class KeyValueScanner {
 
     static void scan(byte[] line, int start, int end, LogEvent event) {
         int consumed = start;
-        for (int equals = start; equals < end; equals++) {
-            if (line[equals] != '=') continue;
+        for (int equals = nextEquals(line, start, end);
+                equals < end;
+                equals = nextEquals(line, equals + 1, end)) {
             int key = keyStart(line, consumed, equals);
             if (!KEY_START[line[key] & 0xFF] || !mayPrecedeKey(line, start, key)) continue;
             int value = equals + 1;
@@ -70,6 +71,17 @@ final class KeyValueScanner {
         if (equals <= start || line[equals] != '=') return "";
         int key = keyStart(line, start, equals);
         return FieldNameCache.get(line, key, equals - key);
+    }
+
+    /** Returns the position of the first equals sign, or at least {@code end}. */
+    private static int nextEquals(byte[] line, int from, int end) {
+        int at = from;
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            long marks = ByteWords.markEqual(ByteWords.get(line, at), '=');
+            if (marks != 0) return at + ByteWords.firstMarked(marks);
+        }
+        while (at < end && line[at] != '=') at++;
+        return at;
     }
 
     private static int keyStart(byte[] line, int start, int equals) {

@@ -44,6 +44,9 @@ public final class LineParser {
     /** Whether the last line has its own timestamp, which does not identify a day. */
     private boolean unreadable;
 
+    /** Whether the caller uses the time. Only a leading timestamp affects the fields. */
+    private boolean searchesTime;
+
     /** Creates a parser that reads times without a zone as UTC. */
     public LineParser(long receiveNanos) {
         this(receiveNanos, ZoneOffset.UTC);
@@ -69,7 +72,14 @@ public final class LineParser {
      * @return the time in the line, or {@link EpochTimes#NONE}
      */
     public long parse(LogEvent event) {
+        searchesTime = true;
         return read(event, 0);
+    }
+
+    /** Extracts the same fields as {@link #parse}, for an event whose time is already known. */
+    public void parseFields(LogEvent event) {
+        searchesTime = false;
+        read(event, 0);
     }
 
     /**
@@ -78,6 +88,7 @@ public final class LineParser {
      * @return the time in a member or else in the raw line, or {@link EpochTimes#NONE}
      */
     public long finishDocument(LogEvent event) {
+        searchesTime = true;
         return readDocument(event, 0);
     }
 
@@ -182,11 +193,14 @@ public final class LineParser {
     /** Extracts the columns of an access log, or else the pairs. Returns the time of the text. */
     private long readFieldsAndTime(LogEvent event, byte[] text, int from, int to) {
         int afterPriority = header.skipPriority(text, from, to);
-        long first = lineTimes.find(text, afterPriority, to);
+        long first =
+                searchesTime
+                        ? lineTimes.find(text, afterPriority, to)
+                        : lineTimes.findLeading(text, afterPriority, to);
         int message = header.messageStart(lineTimes.leadingShape(), lineTimes.leadingEnd());
         if (!accessLog.extract(text, message, to, event)) {
             KeyValueScanner.scan(text, from, to, event);
-            return timeOfPairs(event, text, afterPriority, to, first);
+            return searchesTime ? timeOfPairs(event, text, afterPriority, to, first) : NONE;
         }
         KeyValueScanner.scan(text, from, message, event);
         boolean isLeading = first != NONE && lineTimes.isLeading();
@@ -259,7 +273,7 @@ public final class LineParser {
         certain = isCertain;
         unreadable = isUnreadable;
         if (time != NONE) return time;
-        return early != NONE || isUnreadable ? early : dateInDocument(event);
+        return early != NONE || isUnreadable || !searchesTime ? early : dateInDocument(event);
     }
 
     /** Returns the line that a runtime or Fluent Bit has wrapped. An object has its fields. */

@@ -41,6 +41,12 @@ final class LineTimes {
 
     /** Returns the time of the first timestamp in the first 128 characters. */
     long find(byte[] text, int from, int to) {
+        long time = findLeading(text, from, to);
+        return leading ? time : search(text, from, to);
+    }
+
+    /** Like {@link #find}, but only for a timestamp that starts the line. */
+    long findLeading(byte[] text, int from, int to) {
         start = from < to && text[from] == '[' ? from + 1 : from;
         long time = timestamps.parseLeading(text, start, to);
         leadingShape = timestamps.shape();
@@ -55,7 +61,7 @@ final class LineTimes {
             if (time != NONE) return time;
         }
         leading = false;
-        return search(text, from, to);
+        return NONE;
     }
 
     /** Returns the position of the timestamp. */

@@ -2,6 +2,7 @@ package io.lynse.events.extract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ class LineParserTest {
         byte[] bytes = ("x" + line + "0\"}").getBytes(StandardCharsets.UTF_8);
         var parser = new LineParser(now.getEpochSecond() * 1_000_000_000);
         long nanos = parser.parse(event.reset(bytes, 1, bytes.length - 4));
+        var withKnownTime = new LogEvent().reset(bytes, 1, bytes.length - 4);
+        parser.parseFields(withKnownTime);
+        assertThat(new EventBatchWriter().add(withKnownTime).toBytes())
+                .as("the fields do not depend on the search for a time")
+                .isEqualTo(new EventBatchWriter().add(event).toBytes());
         return nanos == EpochTimes.NONE ? "none" : Instant.EPOCH.plusNanos(nanos).toString();
     }
 
@@ -36,6 +42,20 @@ class LineParserTest {
             fields.put(event.field(i).name(), event.field(i).value());
         assertThat(fields).hasSize(event.fieldCount());
         return fields;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1700000000000000001, 1700000000000000001",
+        "0000000001700000000, 1700000000000000000",
+        "9223372036854775807, 9223372036854775807",
+        "9223372036854775809,",
+        "9999999999999999999,",
+        "20146744073709551616,"
+    })
+    void epochNumbersAreExactUpToTheLargestLong(String text, @Nullable Long nanos) {
+        assertThat(EpochTimes.parse(text.getBytes(StandardCharsets.UTF_8), 0, text.length()))
+                .isEqualTo(nanos == null ? EpochTimes.NONE : nanos);
     }
 
     @ParameterizedTest
