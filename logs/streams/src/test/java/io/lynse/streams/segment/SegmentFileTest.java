@@ -130,12 +130,12 @@ class SegmentFileTest {
         byte[] bytes = Files.readAllBytes(path);
         ByteBuffer.wrap(bytes)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(8, 2)
+                .putInt(8, 3)
                 .putInt(12, Checksums.crc32c(bytes, 0, 12));
         Files.write(path, bytes);
         assertThatThrownBy(() -> SegmentFile.open(path))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("version 2");
+                .hasMessageContaining("version 3");
     }
 
     @Test
