@@ -31,8 +31,12 @@ enum EntryEncoding {
     /** Returns the data of a query response. The entries of a stream keep their order. */
     Map<String, Object> result(List<LogEntry> entries) {
         var streams = new LinkedHashMap<Map<String, String>, List<LogEntry>>();
-        for (LogEntry entry : entries)
-            streams.computeIfAbsent(labelsOf(entry), _ -> new ArrayList<>()).add(entry);
+        List<LogEntry> last = new ArrayList<>();
+        for (LogEntry entry : entries) {
+            if (last.isEmpty() || !entry.hasLabelsOf(last.getLast()))
+                last = streams.computeIfAbsent(labelsOf(entry), _ -> new ArrayList<>());
+            last.add(entry);
+        }
         var data = new LinkedHashMap<String, Object>();
         data.put("resultType", "streams");
         if (this == CATEGORIZED) data.put("encodingFlags", List.of(FLAG));

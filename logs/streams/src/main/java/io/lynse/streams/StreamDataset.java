@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.events.model.IdKind;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.files.Shortage;
 import io.lynse.model.BlockExpiry;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -75,6 +77,7 @@ public final class StreamDataset implements Dataset, EventSource {
     private final StreamMerger merger;
     private final StreamCommits commits;
     private final StreamCounters counters;
+    private final CompletableFuture<Boolean> firstPush;
     private final TaskGroup retries;
     private final long generationAtOpen;
 
@@ -93,6 +96,7 @@ public final class StreamDataset implements Dataset, EventSource {
         this.directory = directory;
         StreamSettings settings = resources.settings;
         counters = resources.counters();
+        firstPush = resources.firstPush;
         collection = catalog.collection();
         logSettings = catalog.logSettings();
         generationAtOpen = catalog.generationMin();
@@ -381,6 +385,7 @@ public final class StreamDataset implements Dataset, EventSource {
         flusher.onAppended(appended.blocks());
         long events = append.events() - appended.skipped().repeated().cardinality();
         counters.appendedEvents().add(events);
+        if (append.idKind() == IdKind.CONTENT) firstPush.complete(true);
         return new ApplyResult.EventsAppended(events, appended.skipped());
     }
 

@@ -8,6 +8,8 @@ import io.lynse.streams.flush.BufferBudget;
 import io.lynse.streams.flush.StreamCounters;
 import io.lynse.streams.remote.SegmentCache;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * The threads, the memory budget, the segment cache and the counters that all replicas of a process
  * share.
@@ -20,6 +22,7 @@ public final class StreamResources implements AutoCloseable {
     final SegmentCache cache;
     final TaskPool flushes = TaskPool.fixed("lynse-stream-flush", LIMITS.flushThreads());
     final TaskPool merges = TaskPool.lowPriority("lynse-stream-merge", LIMITS.logMergeThreads());
+    final CompletableFuture<Boolean> firstPush = new CompletableFuture<>();
     private final StreamCounters counters = new StreamCounters();
 
     /** Creates the resources of a process that has no object store. */
@@ -40,6 +43,11 @@ public final class StreamResources implements AutoCloseable {
 
     public SegmentCache.CacheStats cacheStats() {
         return cache.stats();
+    }
+
+    /** Runs a short action once, when a replica has applied an entry of the Loki API. */
+    public void afterFirstPush(Runnable action) {
+        var _ = firstPush.thenRun(action);
     }
 
     public StreamCounters counters() {

@@ -103,6 +103,7 @@ public final class StreamServices implements AutoCloseable {
         // After the start, this process's own load comes from clients.
         Deadline startup = Deadline.after(Duration.ofSeconds(3));
         IdleCpuDetector cpu = IdleCpuDetector.ofThisMachine(() -> false);
+        resources.afterFirstPush(warmUp::startLogQl);
         warmUp.startWhen(
                 () ->
                         hasStreams

@@ -27,23 +27,45 @@ public record LogEntry(
         SortedMap<String, String> fields) {
     /** Converts a row of {@link LogQl#tail}. */
     public static LogEntry of(Map<String, Object> row) {
+        var stream = new TreeMap<String, String>();
+        var metadata = new TreeMap<String, String>();
+        var parsed = new TreeMap<String, String>();
+        var fields = new TreeMap<String, String>();
+        row.forEach(
+                (name, value) -> {
+                    boolean _ =
+                            putIf(EntryOutput.STREAM, name, value, stream)
+                                    || putIf(EntryOutput.METADATA, name, value, metadata)
+                                    || putIf(EntryOutput.PARSED, name, value, parsed)
+                                    || putIf(EntryOutput.FIELD, name, value, fields);
+                });
         return new LogEntry(
                 TimeExpression.nanos((Instant) Objects.requireNonNull(row.get(LogEvent.TIME))),
                 (String) Objects.requireNonNull(row.get(LogEvent.RAW)),
-                category(row, EntryOutput.STREAM),
-                category(row, EntryOutput.METADATA),
-                category(row, EntryOutput.PARSED),
-                category(row, EntryOutput.FIELD));
+                readOnly(stream),
+                readOnly(metadata),
+                readOnly(parsed),
+                readOnly(fields));
     }
 
-    private static SortedMap<String, String> category(Map<String, Object> row, String prefix) {
-        var labels = new TreeMap<String, String>();
-        row.forEach(
-                (name, value) -> {
-                    if (name.startsWith(prefix))
-                        labels.put(name.substring(prefix.length()), (String) value);
-                });
-        return Collections.unmodifiableSortedMap(labels);
+    private static boolean putIf(
+            String prefix, String name, Object value, Map<String, String> category) {
+        if (!name.startsWith(prefix)) return false;
+        category.put(name.substring(prefix.length()), (String) value);
+        return true;
+    }
+
+    private static SortedMap<String, String> readOnly(SortedMap<String, String> labels) {
+        return labels.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(labels);
+    }
+
+    /** Returns whether both entries have the same labels in each category. */
+    public boolean hasLabelsOf(LogEntry other) {
+        return stream.equals(other.stream)
+                && metadata.equals(other.metadata)
+                && parsed.equals(other.parsed);
     }
 
     /** Returns the stream labels, the metadata and the parsed labels in a new map. */

@@ -6,6 +6,7 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
+import io.lynse.query.logql.LogQl;
 import io.lynse.streams.segment.Compression;
 
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -66,18 +68,31 @@ public final class QueryWarmUp implements AutoCloseable {
 
     /** Starts a thread that polls the condition, and runs the queries once it is true. */
     public Thread startWhen(BooleanSupplier isDue) {
+        return start(isDue, this::run);
+    }
+
+    /** Starts a thread that runs the queries with which Grafana lists lines. */
+    public void startLogQl() {
+        start(() -> true, this::runLogQl);
+    }
+
+    private interface Workload {
+        long run() throws IOException;
+    }
+
+    private Thread start(BooleanSupplier isDue, Workload workload) {
         return Thread.ofPlatform()
                 .daemon()
                 .name("lynse-log-warm-up")
-                .start(() -> awaitAndRun(isDue));
+                .start(() -> awaitAndRun(isDue, workload));
     }
 
-    private void awaitAndRun(BooleanSupplier isDue) {
+    private void awaitAndRun(BooleanSupplier isDue, Workload workload) {
         try {
             while (!isDue.getAsBoolean()) {
                 if (stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) return;
             }
-            run();
+            workload.run();
         } catch (InterruptedException interrupted) {
             // Treat an interrupt as a close.
         } catch (IOException | RuntimeException failure) {
@@ -107,6 +122,33 @@ public final class QueryWarmUp implements AutoCloseable {
                 found += run(queries, i % 2 == 0 ? "id=" + id : id);
             }
             return found;
+        }
+    }
+
+    /** Runs LogQL queries, and returns the number of their lines. */
+    long runLogQl() throws IOException {
+        try (var stream = SyntheticStream.ofPods(directory, compression)) {
+            List<QueryShard> shards = List.of(new Shard(executor.unrecorded(), stream));
+            var logQl = new LogQl(new DistributedQueries(() -> shards, COORDINATOR_BYTES_MAX));
+            var lines = new LongAdder();
+            for (int i = 0; i < LOOKUPS && !isStopped(); i++) {
+                if (i > 0 && i % (LOOKUPS / SyntheticStream.OPENINGS) == 0) stream.reopen();
+                String query =
+                        switch (i % 30) {
+                            case 0 -> "{app=`app-1`}";
+                            case 10, 20 -> "{app=~`.+`} |= `absent`";
+                            default -> "{pod=`pod-" + i % SyntheticStream.PODS + "`}";
+                        };
+                logQl.entries(
+                        query,
+                        0,
+                        Long.MAX_VALUE,
+                        ROWS_MAX,
+                        LogQl.Direction.BACKWARD,
+                        _ -> lines.increment(),
+                        Deadline.after(QUERY_TIMEOUT));
+            }
+            return lines.sum();
         }
     }
 

@@ -5,6 +5,7 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.PushedLabels;
 import io.lynse.model.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
@@ -38,6 +39,8 @@ final class SyntheticStream implements EventSource, AutoCloseable {
     /** The code that reads a chunk's directory runs only once per opened segment. */
     static final int OPENINGS = 30;
 
+    static final int PODS = 72;
+
     private static final String NAME = "main";
 
     /** One large chunk runs the decoders, and many small ones run the code that skips chunks. */
@@ -59,10 +62,23 @@ final class SyntheticStream implements EventSource, AutoCloseable {
     }
 
     static SyntheticStream create(Path directory, Compression compression) throws IOException {
+        return create(directory, path -> write(path, compression));
+    }
+
+    /** Returns a stream whose segment has the pushed lines of {@link #PODS} pods. */
+    static SyntheticStream ofPods(Path directory, Compression compression) throws IOException {
+        return create(directory, path -> writePods(path, compression));
+    }
+
+    private interface SegmentWriter {
+        SegmentDescription write(Path path) throws IOException;
+    }
+
+    private static SyntheticStream create(Path directory, SegmentWriter writer) throws IOException {
         var stream = new SyntheticStream();
         Path path = Files.createTempFile(directory, "lynse-warm-up-", ".segment");
         try {
-            SegmentDescription description = write(path, compression);
+            SegmentDescription description = writer.write(path);
             byte[] bytes = Files.readAllBytes(path);
             for (int i = 0; i < OPENINGS; i++) {
                 var input = new HeapSegmentInput("warm-up", bytes.length, 0, bytes);
@@ -86,6 +102,26 @@ final class SyntheticStream implements EventSource, AutoCloseable {
                 writer.add(to - size + 1L, batch(to - size, to));
                 to -= size;
             }
+            return writer.finish();
+        }
+    }
+
+    private static SegmentDescription writePods(Path path, Compression compression)
+            throws IOException {
+        var parser = new LineParser(0);
+        var batch = new EventBatchWriter();
+        var event = new LogEvent();
+        for (int number = MEMTABLE_EVENTS; number < EVENTS; number++) {
+            int pod = number / 5 % PODS;
+            String text = "worker[" + number + "]: " + MESSAGES.get(number % MESSAGES.size());
+            parser.parse(event.reset(pod % 2 == 0 ? line(number) : text));
+            event.set("app", FieldType.STRING, "app-" + pod % 3)
+                    .set("pod", FieldType.STRING, "pod-" + pod)
+                    .set(PushedLabels.LABELS, FieldType.STRING, "app,pod");
+            batch.add(event.setTime(1_000_003L * number));
+        }
+        try (var writer = SegmentFileWriter.create(path, compression, Long.MAX_VALUE)) {
+            writer.add(MEMTABLE_EVENTS + 1L, EventBatch.parse(batch.toBytes()));
             return writer.finish();
         }
     }

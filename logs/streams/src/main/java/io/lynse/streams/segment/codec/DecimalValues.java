@@ -156,15 +156,25 @@ public final class DecimalValues implements ValueList {
     public BitSet search(byte[] text) {
         byte[] shapeOfText = text.clone();
         ValueShapes.replaceDigits(shapeOfText, text.length, ValueShapes.DECIMAL);
-        boolean hasDigits = false;
-        for (byte character : shapeOfText) hasDigits |= character == '0';
+        int digits = 0;
+        long number = 0;
+        for (int at = 0; at < text.length; at++) {
+            if (shapeOfText[at] == '0' && ++digits <= RUN_DIGITS)
+                number = 10 * number + text[at] - '0';
+        }
         BitSet candidates = shapes.searchShapes(shapeOfText);
         var matches = new BitSet();
         if (candidates.isEmpty()) return matches;
         var value = new ByteSink();
         for (int index = 0; index < size(); index++) {
-            if (!candidates.get(shapes.shapeOf(index))) continue;
-            if (hasDigits) {
+            int shape = shapes.shapeOf(index);
+            if (!candidates.get(shape)) continue;
+            if (digits > 0) {
+                // A match would include every digit of such a value.
+                if (digits <= RUN_DIGITS
+                        && shapes.digitPositions(shape).length == digits
+                        && numbers[shape][0][ranks.length == 0 ? index : ranks[index]] != number)
+                    continue;
                 value.truncate(0);
                 appendTo(index, value);
                 if (AsciiSearch.indexOf(value.array(), 0, value.size(), text) < 0) continue;
