@@ -31,10 +31,7 @@ public record GroupAssignment(
         return ProbeRequest.newBuilder()
                 .setView(message())
                 .setPacksSupported(image.formatLevel() >= FormatLevel.PACKS)
-                .setUnknownFields(
-                        com.google.protobuf.UnknownFieldSet.newBuilder()
-                                .mergeVarintField(5, image.formatLevel())
-                                .build())
+                .setFormatLevel(image.formatLevel())
                 .setUri(member.uri())
                 .setLeaseEpoch(image.lease().epoch().value())
                 .build();

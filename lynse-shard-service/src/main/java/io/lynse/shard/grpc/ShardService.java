@@ -687,8 +687,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
             if (request.getPacksSupported()) membership.confirmPackSupport();
-            for (long level : request.getUnknownFields().getField(5).getVarintList())
-                if (streams != null) streams.enableFormats((int) level);
+            if (streams != null) streams.enableFormats(request.getFormatLevel());
         }
         return view;
     }
