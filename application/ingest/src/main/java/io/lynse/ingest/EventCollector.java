@@ -46,6 +46,7 @@ public abstract class EventCollector {
     private final int partitionCount;
     private final GroupOffset contentIdOffset;
     private final LabelRouting labelRouting;
+    private boolean hasLabelRouted;
     private final IngestMeters meters;
     private final RequestMemory memory;
     private final LineParser parser;
@@ -163,7 +164,13 @@ public abstract class EventCollector {
      */
     public void addToPartition(
             int partition, long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        hasLabelRouted = true;
         addToBatch(timeNanos, origin, id, partition);
+    }
+
+    /** Returns whether an attempt before the finalization could have had other parts. */
+    protected boolean isRerouted() {
+        return hasLabelRouted && !labelRouting.equals(LabelRouting.ALWAYS);
     }
 
     private PendingBatch addToBatch(

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -272,7 +271,7 @@ public record ClusterImage(
         if (formatLevel < FormatLevel.LOG_LAYOUT) return LabelRouting.NEVER;
         return labelRoutingFromMillis == 0
                 ? LabelRouting.ALWAYS
-                : new LabelRouting(TimeUnit.MILLISECONDS.toNanos(labelRoutingFromMillis));
+                : new LabelRouting(1_000_000 * labelRoutingFromMillis);
     }
 
     /** Returns whether the absence of a generation is no longer taken for its drop. */

@@ -24,6 +24,7 @@ import io.lynse.ingest.RetryKeys;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
+import io.lynse.model.RequestDigest;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -191,7 +192,7 @@ public final class IngestRequest extends EventCollector {
                                         parts,
                                         settings.arrivalMillis(),
                                         key,
-                                        body.finishDigest(),
+                                        digest(),
                                         false,
                                         isRotatable()),
                                 deadline)
@@ -200,6 +201,12 @@ public final class IngestRequest extends EventCollector {
         if (lines != null) passOffsets(lines, parts, report.rotation());
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp());
         return report;
+    }
+
+    /** With another routing, a write id would stand for other events. */
+    private long digest() throws IOException {
+        long digest = body.finishDigest();
+        return isRerouted() ? RequestDigest.ofPart(digest, new int[0]) : digest;
     }
 
     private boolean isRotatable() {

@@ -181,10 +181,24 @@ public final class LogQl {
         RowSink sink =
                 row -> {
                     if (!row.equals(MetricStage.TOO_MANY_SERIES)) addPoint(row, series);
-                    else if (truncatesSeries) truncated.set(true);
-                    else throw MetricStage.tooManySeries();
+                    else truncated.set(true);
                 };
-        QueryOutcome outcome = run(points, Long.MIN_VALUE, Long.MAX_VALUE, sink, deadline);
+        QueryOutcome outcome;
+        try {
+            outcome =
+                    run(
+                            truncatesSeries ? points.clause("truncated") : points,
+                            Long.MIN_VALUE,
+                            Long.MAX_VALUE,
+                            sink,
+                            deadline);
+        } catch (QueryException failure) {
+            // A shard of release 0.5.0 or older cannot parse the clause.
+            if (!truncatesSeries || failure.code() != QueryException.Code.INVALID_QUERY)
+                throw failure;
+            series.clear();
+            outcome = run(points, Long.MIN_VALUE, Long.MAX_VALUE, sink, deadline);
+        }
         return new MetricResult(List.copyOf(series.values()), outcome.scanned(), truncated.get());
     }
 
@@ -307,6 +321,13 @@ public final class LogQl {
     /** Returns the names of a pushed event's stream labels, from its stored list of sent labels. */
     public static List<String> pushedLabelNames(String storedList) {
         return List.copyOf(StoredLabel.namesOfPushed(storedList));
+    }
+
+    /**
+     * Returns the fields that a selector reads of a pushed event, with that of the service first.
+     */
+    public static List<String> pushedLabelFields(String storedList) {
+        return StoredLabel.fieldsOfPushed(storedList);
     }
 
     /** Returns the labels in the column {@link #STREAM} of a row, in a new map. */

@@ -108,7 +108,10 @@ public record LogQlOrigin(
                 List.of(),
                 List.of(
                         new MetricStage(
-                                expression, steps, scan -> subqueries.apply(subquery(scan)))),
+                                expression,
+                                steps,
+                                text.keyword("truncated"),
+                                scan -> subqueries.apply(subquery(scan)))),
                 List.of());
     }
 

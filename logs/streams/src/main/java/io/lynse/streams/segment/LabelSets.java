@@ -4,7 +4,7 @@ import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.events.model.ReadableText;
-import io.lynse.query.logql.label.StoredLabel;
+import io.lynse.query.logql.LogQl;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
 
@@ -120,7 +120,7 @@ final class LabelSets {
         Names names = namesByList.get(text);
         if (names == null) {
             if (bytes > BYTES_MAX) return null;
-            names = new Names(text, StoredLabel.fieldsOfPushed(text));
+            names = new Names(text, LogQl.pushedLabelFields(text));
             namesByList.put(text, names);
             bytes += 2L * text.length() + (long) OBJECT_BYTES * names.fields.size();
         }

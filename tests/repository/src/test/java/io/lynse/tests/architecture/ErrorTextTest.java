@@ -29,6 +29,7 @@ class ErrorTextTest {
     private static final Map<String, String> EXEMPT =
             Map.ofEntries(
                     entry("LegacyReasonCodes", "released shards send no code"),
+                    entry("QueryBudget", "released shards send one code for several refusals"),
                     entry("QueriesCommand", "release 0.3.0 has no code for an unknown route"),
                     entry("CertificateRejection", "the prefix is a released wire format"),
                     entry("CallErrors", "texts of gRPC and the operating system"),

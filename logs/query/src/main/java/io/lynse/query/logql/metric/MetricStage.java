@@ -34,10 +34,7 @@ public final class MetricStage implements SourceStage {
     public static final int SERIES_MAX = 2_000;
     public static final int POINTS_MAX = 2_000_000;
 
-    /**
-     * The row that replaces all series beyond the limit. The caller decides whether the query
-     * fails.
-     */
+    /** The row that replaces all series beyond the limit, if the query allows that. */
     public static final Map<String, Object> TOO_MANY_SERIES = Map.of(VALUE, "too many series");
 
     /** The memory in which the caller collects a point. */
@@ -52,13 +49,18 @@ public final class MetricStage implements SourceStage {
 
     private final Steps steps;
     private final Function<RangeScan, Subquery> subqueries;
+    private final boolean truncates;
     private final Plan root;
 
     /**
      * @param subqueries adds the pipeline of a range function to the query
      */
     public MetricStage(
-            MetricExpr expression, Steps steps, Function<RangeScan, Subquery> subqueries) {
+            MetricExpr expression,
+            Steps steps,
+            boolean truncates,
+            Function<RangeScan, Subquery> subqueries) {
+        this.truncates = truncates;
         this.steps = steps;
         this.subqueries = subqueries;
         root = plan(expression, Set.of());
@@ -205,6 +207,7 @@ public final class MetricStage implements SourceStage {
             if (!wanted) return;
             budget.checkDeadline(points + omitted);
             if (lastSteps.size() == SERIES_MAX && !lastSteps.containsKey(sample.labels())) {
+                if (!truncates) throw tooManySeries();
                 if (omitted++ == 0) wanted = consumer.test(new HashMap<>(TOO_MANY_SERIES));
                 return;
             }
