@@ -204,7 +204,7 @@ public final class IngestRequest extends EventCollector {
     }
 
     /** With another routing, a write id would stand for other events. */
-    private long digest() throws IOException {
+    private long digest() {
         long digest = body.finishDigest();
         return isRerouted() ? RequestDigest.ofPart(digest, new int[0]) : digest;
     }
