@@ -28,6 +28,7 @@ public final class StreamSalvage {
     private final Set<String> lostKeys;
     private final Set<Long> lostBlocks;
     private final List<String> losses = new ArrayList<>();
+    private boolean discardedIds;
 
     /**
      * @param lostPaths the lost files, relative to the snapshot
@@ -45,7 +46,7 @@ public final class StreamSalvage {
         return path.startsWith(DIRECTORY) && path.endsWith(".seg");
     }
 
-    /** Returns whether a file of a snapshot has only ids, so that its loss affects no event. */
+    /** Returns whether a file of a snapshot has only ids, and no events. */
     public static boolean isIdFile(String path) {
         return path.startsWith(DIRECTORY) && path.endsWith(SavedIds.FILE_SUFFIX);
     }
@@ -61,7 +62,8 @@ public final class StreamSalvage {
             StreamManifest manifest =
                     directory.readLastManifest(name -> lostPaths.contains(DIRECTORY + name));
             if (manifest == null) return List.of();
-            if (lostPaths.stream().anyMatch(StreamSalvage::isIdFile))
+            discardedIds = lostPaths.stream().anyMatch(StreamSalvage::isIdFile);
+            if (discardedIds)
                 losses.add("the ids of recent log events; a resent event can be stored twice");
             var streams = new ArrayList<ListedStream>();
             for (ListedStream stream : manifest.streams()) {
@@ -76,6 +78,7 @@ public final class StreamSalvage {
                 if (!blocks.isEmpty()) streams.add(new ListedStream(stream.name(), blocks));
             }
             if (losses.isEmpty()) return List.of();
+            discardedIds |= manifest.contentIds().records().hasRemaining();
             // The commit is not closed, because that would delete its files.
             StreamCommit.prepare(
                             directory,
@@ -92,6 +95,15 @@ public final class StreamSalvage {
                     .finish();
             return losses;
         }
+    }
+
+    /**
+     * Returns whether {@link #run} has emptied an id window. The stream entries in the log must
+     * then not be replayed. A replay would store duplicates that the source skipped, which shifts
+     * the sequence numbers that later entries refer to.
+     */
+    public boolean hasDiscardedIds() {
+        return discardedIds;
     }
 
     private ListedBlock salvage(String stream, ListedBlock block) {

@@ -4,6 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.snapshot.SnapshotSalvage;
 import io.lynse.streams.StreamSalvage;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 /**
  * What remains of a manifest without some of its objects. A lost log segment takes only its events
  * with it, and an id file only ids. Any other file takes its whole directory: a collection, the log
- * streams or the log.
+ * streams or the log. If ids are discarded, so are the unflushed writes to the log streams.
  */
 final class ManifestSalvage {
     private static final String LOG = DirectoryLayout.LOG + "/";
@@ -80,11 +81,15 @@ final class ManifestSalvage {
                         .map(ManifestBlock::firstSequence)
                         .collect(Collectors.toSet());
         try {
-            var losses =
-                    new ArrayList<>(
-                            new StreamSalvage(lostPaths, lostKeys, lostBlocks).run(staged.files()));
+            var streams = new StreamSalvage(lostPaths, lostKeys, lostBlocks);
+            var losses = new ArrayList<>(streams.run(staged.files()));
+            Set<CollectionId> truncated =
+                    streams.hasDiscardedIds() ? Set.of(StoredCollection.RESERVED_ID) : Set.of();
             losses.addAll(
-                    staged.run(emptied, lostDirectories.contains(LOG) ? manifest.epoch() : null));
+                    staged.run(
+                            emptied,
+                            truncated,
+                            lostDirectories.contains(LOG) ? manifest.epoch() : null));
             return losses.stream()
                     .map(loss -> "shard group " + manifest.group() + ": " + loss)
                     .toList();

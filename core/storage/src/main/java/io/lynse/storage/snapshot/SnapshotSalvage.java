@@ -51,11 +51,13 @@ public final class SnapshotSalvage {
      * replica receives a snapshot, instead of replaying the entries of the lost data.
      *
      * @param emptied the collections whose files were not staged. They keep their settings.
+     * @param truncated the collections that keep their files, but must not replay the log
      * @param lostLogEpoch null if the log was staged; otherwise an epoch not below that of its last
      *     entry
      * @return a description of each loss
      */
-    public List<String> run(Set<CollectionId> emptied, @Nullable Epoch lostLogEpoch)
+    public List<String> run(
+            Set<CollectionId> emptied, Set<CollectionId> truncated, @Nullable Epoch lostLogEpoch)
             throws IOException {
         Path file = files.resolve(CheckpointFile.CATALOG);
         CatalogFile.Content content = new CatalogFile(file, format).read();
@@ -73,7 +75,8 @@ public final class SnapshotSalvage {
                 losses.add("all data of " + name(state.catalog(), id));
                 flushed.remove(id);
                 if (id.equals(StoredCollection.RESERVED_ID)) catalog.clearStreamGenerationMin();
-            } else if (lostLogEpoch != null && covered.compareTo(state.lsn()) < 0) {
+            } else if ((lostLogEpoch != null || truncated.contains(id))
+                    && covered.compareTo(state.lsn()) < 0) {
                 losses.add("the writes to " + name(state.catalog(), id) + " after LSN " + covered);
             } else {
                 continue;
