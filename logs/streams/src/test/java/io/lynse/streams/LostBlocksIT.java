@@ -86,6 +86,20 @@ class LostBlocksIT {
     }
 
     @Test
+    void theTotalOfAPartialQueryExcludesALostBlockBeyondThePage() throws IOException {
+        Files.delete(objects.getLast());
+        stream.restart(1 << 20);
+        var query = new LogQuery("from main", Long.MIN_VALUE, Long.MAX_VALUE, true);
+
+        QueryOutcome outcome =
+                stream.queries()
+                        .run(query, 0, 10, rows::add, Deadline.after(Duration.ofMinutes(1)));
+
+        assertThat(outcome.total()).isEqualTo(4L * BLOCK_EVENTS);
+        assertThat(skipped(outcome)).containsExactly(objects.getLast());
+    }
+
+    @Test
     void allMissingAndCorruptBlocksAreNamed() throws IOException {
         for (Path object : objects.subList(0, 3)) Files.delete(object);
         byte[] bytes = Files.readAllBytes(objects.get(3));

@@ -43,6 +43,7 @@ final class PageScan {
     private final @Nullable RowPosition after;
     private final ShardRequest.PageSize size;
     private final long countMax;
+    private final boolean allowsPartial;
     private final QueryBudget budget;
     private final int direction;
     private final boolean transformsRows;
@@ -52,6 +53,8 @@ final class PageScan {
 
     /**
      * @param countMax matches are counted at least up to this number
+     * @param allowsPartial whether lost blocks are skipped. A segment is then opened before it is
+     *     counted, so that the count excludes a missing one.
      */
     PageScan(
             QueryPlan plan,
@@ -59,6 +62,7 @@ final class PageScan {
             @Nullable RowPosition after,
             ShardRequest.PageSize size,
             long countMax,
+            boolean allowsPartial,
             QueryBudget budget) {
         this.selection = plan.selection();
         labels = selection.newLabelPruning();
@@ -68,6 +72,7 @@ final class PageScan {
         this.after = after;
         this.size = size;
         this.countMax = countMax;
+        this.allowsPartial = allowsPartial;
         this.budget = budget;
         direction = order.rankDirection(selection);
         var keyFields = new ArrayList<>(scan.distinctFields());
@@ -113,7 +118,7 @@ final class PageScan {
         // events.
         if (!range.contains(extent))
             return !counts && size.rowsMax() > 0 && node instanceof ChunkTree.Leaf;
-        if (counts && !selection.keepsAll()) return false;
+        if (counts && (allowsPartial || !selection.keepsAll())) return false;
         scanned.addAndGet(extent.events());
         if (counts) matches.addAndGet(extent.events());
         return true;

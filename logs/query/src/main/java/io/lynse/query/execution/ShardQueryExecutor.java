@@ -193,12 +193,12 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private byte[] answer(PartialRequest partial, EventSnapshot snapshot, Deadline deadline) {
         ShardRequest.Scope scope = partial.scope();
         if (scope == null || partial.skippedBlocks() == null)
-            return runWithout(Set.of(), partial.request(), snapshot, deadline);
+            return runWithout(Set.of(), partial, snapshot, deadline);
         var skipped = new HashSet<>(partial.skippedBlocks());
         var lost = new ArrayList<LostBlock>();
         while (true) {
             try {
-                byte[] response = runWithout(skipped, partial.request(), snapshot, deadline);
+                byte[] response = runWithout(skipped, partial, snapshot, deadline);
                 return skipped.isEmpty() ? response : ShardResponse.partial(lost, response);
             } catch (LynseException failure) {
                 LostBlock block = snapshot.lostBlockOf(failure);
@@ -218,7 +218,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     }
 
     private byte[] runWithout(
-            Set<Long> blocks, ShardRequest request, EventSnapshot snapshot, Deadline deadline) {
+            Set<Long> blocks, PartialRequest request, EventSnapshot snapshot, Deadline deadline) {
         if (blocks.isEmpty())
             return admitAndRun(deadline, budget -> dispatch(request, snapshot, budget));
         try (EventSnapshot rest = snapshot.without(blocks)) {
@@ -241,8 +241,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
         }
     }
 
-    private byte[] dispatch(ShardRequest request, EventSnapshot snapshot, QueryBudget budget) {
-        return switch (request) {
+    private byte[] dispatch(PartialRequest partial, EventSnapshot snapshot, QueryBudget budget) {
+        return switch (partial.request()) {
             case ShardRequest.Aggregate aggregate ->
                     aggregate(
                             aggregate.scope(), null, ShardRequest.Groups.LATEST, snapshot, budget);
@@ -253,7 +253,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             groups.lastSequence(),
                             snapshot,
                             budget);
-            case ShardRequest.Page page -> page(page, snapshot, budget);
+            case ShardRequest.Page page ->
+                    page(page, partial.skippedBlocks() != null, snapshot, budget);
             case ShardRequest.Live live -> live(live, snapshot, budget);
             case ShardRequest.Fields _ -> fields(new FieldCounts(budget), snapshot, budget);
             case ShardRequest.FrequentFields(List<String> names) ->
@@ -287,7 +288,11 @@ public final class ShardQueryExecutor implements AutoCloseable {
         return response;
     }
 
-    private byte[] page(ShardRequest.Page page, EventSnapshot snapshot, QueryBudget budget) {
+    private byte[] page(
+            ShardRequest.Page page,
+            boolean allowsPartial,
+            EventSnapshot snapshot,
+            QueryBudget budget) {
         long lastSequence = page.after() == null ? snapshot.lastSequence() : page.lastSequence();
 
         ShardRequest.Scope scope = page.scope();
@@ -298,7 +303,14 @@ public final class ShardQueryExecutor implements AutoCloseable {
                         : scope.plan();
         EventRange range = EventRange.of(page.scope(), lastSequence);
         var scan =
-                new PageScan(plan, range, page.after(), fit(page.size()), page.countMax(), budget);
+                new PageScan(
+                        plan,
+                        range,
+                        page.after(),
+                        fit(page.size()),
+                        page.countMax(),
+                        allowsPartial,
+                        budget);
         return run(scan, snapshot, plan);
     }
 
@@ -306,7 +318,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         QueryPlan plan = QueryPlanner.planLive(live.text(), live.environment(), RowOrder.ARRIVAL);
         long last = Math.min(snapshot.lastSequence(), live.afterSequence() + LIVE_EVENTS_MAX);
         var range = new EventRange(Long.MIN_VALUE, Long.MAX_VALUE, live.afterSequence(), last);
-        var scan = new PageScan(plan, range, null, fit(live.size()), 0, budget);
+        var scan = new PageScan(plan, range, null, fit(live.size()), 0, false, budget);
         return run(scan, snapshot, plan);
     }
 
