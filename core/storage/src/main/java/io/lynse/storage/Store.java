@@ -294,6 +294,7 @@ public final class Store implements AutoCloseable {
         pipeline.close();
         try {
             if (checkpoint) {
+                dataset.beforeFinalCheckpoint();
                 checkpoints.finalCheckpoint(applier::image);
             } else {
                 checkpoints.unpin();

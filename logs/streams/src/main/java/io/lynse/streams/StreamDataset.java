@@ -545,6 +545,11 @@ public final class StreamDataset implements Dataset, EventSource {
     }
 
     @Override
+    public void beforeFinalCheckpoint() {
+        if (availability.corruptionReason() == null) commits.scrubManifest();
+    }
+
+    @Override
     public boolean scrub(ScrubRateLimiter rateLimiter) {
         if (availability.corruptionReason() != null) return false;
         boolean manifestIntact = commits.scrubManifest();

@@ -91,6 +91,17 @@ class CheckpointCostIT {
     }
 
     @Test
+    void theFinalCheckpointReplacesACorruptIdFile() throws IOException {
+        fill(BATCH);
+        Path file = corruptIdFile();
+
+        node.stop();
+
+        assertThat(file).doesNotExist();
+        assertThat(append(0, BATCH + 1)).isOne();
+    }
+
+    @Test
     void aStartNamesACorruptIdFile() throws IOException {
         fill(BATCH);
         node.stop();
@@ -110,7 +121,9 @@ class CheckpointCostIT {
         node.stop();
         Files.delete(directory.resolve(lost));
 
-        assertThat(new StreamSalvage(Set.of(lost), Set.of(), Set.of()).run(directory)).hasSize(1);
+        var salvage = new StreamSalvage(Set.of(lost), Set.of(), Set.of());
+        assertThat(salvage.run(directory)).hasSize(1);
+        assertThat(salvage.hasDiscardedIds()).isTrue();
         assertThat(node.events("main")).hasSize(BATCH);
         assertThat(append(0, 1)).isOne();
     }

@@ -6,7 +6,6 @@ import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.snapshot.FileChecksum;
 import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.streams.StreamSalvage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +39,10 @@ final class LeasedFile implements ObjectContent {
         return new FileStream(offset);
     }
 
-    /**
-     * Returns whether the upload failed because the file is a corrupt or unreadable log segment.
-     */
-    boolean isCorruptSegment() {
+    /** Returns whether the upload failed because the file is corrupt or unreadable. */
+    boolean isCorrupt() {
         LynseException failed = failure;
-        return failed != null
-                && failed.error() instanceof LynseError.Internal
-                && StreamSalvage.isSegment(file.path());
+        return failed != null && failed.error() instanceof LynseError.Internal;
     }
 
     /** Throws the local failure, if there was one. The store reports it as its own failure. */

@@ -43,10 +43,10 @@ final class LeasedObject implements ObjectContent {
         return indexes;
     }
 
-    /** Returns the corrupt or unreadable log segment that has failed the upload, if any. */
-    Optional<SnapshotFile> corruptSegment() {
+    /** Returns the corrupt or unreadable file that has failed the upload, if any. */
+    Optional<SnapshotFile> corruptFile() {
         return IntStream.range(0, files.size())
-                .filter(i -> contents.get(i).isCorruptSegment())
+                .filter(i -> contents.get(i).isCorrupt())
                 .mapToObj(files::get)
                 .findFirst();
     }

@@ -402,7 +402,12 @@ final class ManifestPublisher {
             store.put(object.key(), object.bytes(), content);
             return true;
         } catch (ObjectStoreException failed) {
-            SnapshotFile segment = content.corruptSegment().orElse(null);
+            SnapshotFile corrupt = content.corruptFile().orElse(null);
+            SnapshotFile segment =
+                    corrupt != null && StreamSalvage.isSegment(corrupt.path()) ? corrupt : null;
+            // A scrub replaces the stream manifest and the id files from memory.
+            if (corrupt != null && segment == null && StreamSalvage.isStreamFile(corrupt.path()))
+                source.requestScrub();
             // With an in-sync replica, a failover follows the scrub, and the next primary
             // uploads a complete checkpoint.
             if (segment != null && source.hasInSyncReplica()) source.requestScrub();

@@ -79,6 +79,12 @@ final class CombinedDataset implements Dataset {
     }
 
     @Override
+    public void beforeFinalCheckpoint() {
+        first.beforeFinalCheckpoint();
+        second.beforeFinalCheckpoint();
+    }
+
+    @Override
     public boolean scrub(ScrubRateLimiter rateLimiter) {
         boolean firstIntact = first.scrub(rateLimiter);
         return second.scrub(rateLimiter) && firstIntact;

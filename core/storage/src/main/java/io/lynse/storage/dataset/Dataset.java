@@ -108,6 +108,9 @@ public interface Dataset extends AutoCloseable {
     /** Reads all stored data once at a limited rate. Returns whether all of it is intact. */
     boolean scrub(ScrubRateLimiter rateLimiter);
 
+    /** Verifies the files that the final checkpoint can still rewrite from memory. */
+    default void beforeFinalCheckpoint() {}
+
     /**
      * Retains the current rows for a checksum, on the apply thread. Returns null if a collection is
      * unavailable.
