@@ -625,7 +625,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private ProbeReply applyProbe(ProbeRequest request) {
         GroupView view = acceptProbe(request);
         List<Long> cold = coldIndexes.collectionIds().join();
-        return probeReply(member.probe(view, request.getUri(), Deadlines.current()), cold)
+        return finishProbe(request, member.probe(view, request.getUri(), Deadlines.current()), cold)
                 .setCredentials(CredentialWire.report(credentials.get()))
                 .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                 .build();
@@ -645,7 +645,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                             // Chained first, so that the thread that the host's members share never
                             // builds a reply.
                             var reply =
-                                    status.thenApply(result -> probeReply(result, cold).build());
+                                    status.thenApply(
+                                            result -> finishProbe(request, result, cold).build());
                             if (!member.tryStartProbe(view, request.getUri(), status)) {
                                 var _ =
                                         status.completeAsync(
@@ -687,9 +688,22 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
             if (request.getPacksSupported()) membership.confirmPackSupport();
-            if (streams != null) streams.enableFormats(request.getFormatLevel());
         }
         return view;
+    }
+
+    /**
+     * Enables the cluster's formats if this node is a member, and returns the reply. The view has
+     * been applied, so a new member enables them before it confirms that it has joined.
+     */
+    private ProbeReply.Builder finishProbe(
+            ProbeRequest request, MemberDriver.ProbeResult viewResult, List<Long> cold) {
+        var assignment = membership.state().persistent().assignment();
+        if (streams != null
+                && assignment != null
+                && assignment.view().clusterId().equals(request.getView().getClusterId()))
+            streams.enableFormats(request.getFormatLevel());
+        return probeReply(viewResult, cold);
     }
 
     private ProbeReply.Builder probeReply(MemberDriver.ProbeResult viewResult, List<Long> cold) {
