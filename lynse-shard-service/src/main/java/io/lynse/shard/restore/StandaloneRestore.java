@@ -81,6 +81,10 @@ public final class StandaloneRestore implements AutoCloseable {
      */
     public void start(
             ConfiguredStore configured, RestoreSettings settings, boolean mayJoinCluster) {
+        // A crash may have interrupted a restore after the installation.
+        if (storage.quarantineReason() == null
+                && membership.state().persistent().assignment() == null
+                && Files.exists(marker())) adoptFormatLevel();
         if (storage.quarantineReason() != null
                 || !storage.lastLsn().equals(Lsn.NONE)
                 || membership.state().persistent().assignment() != null) {
@@ -245,9 +249,7 @@ public final class StandaloneRestore implements AutoCloseable {
                     RuntimeState.started(membership.self(), new PersistentState(null, seen, seen)));
             storage.install(staging);
         }
-        // The data proves that its source was finalized, and no older release can open it.
-        if (storage.requireStore().dataset(StreamDataset.class).usesLogLayout())
-            membership.setFinalizedLevel(FormatLevel.LOG_LAYOUT);
+        adoptFormatLevel();
         storage.log().setCommitRule(new CommitRule.WhenDurable());
         clock.observe(storage.largestStamp());
         running = false;
@@ -255,6 +257,15 @@ public final class StandaloneRestore implements AutoCloseable {
                 .addKeyValue("lsn", manifest.lsn())
                 .addKeyValue("complete_until", manifest.completeUntil())
                 .log("restore completed");
+    }
+
+    /**
+     * Data in the new layout proves that its source was finalized. No older release can open it.
+     */
+    private void adoptFormatLevel() {
+        if (membership.finalizedLevel() < FormatLevel.LOG_LAYOUT
+                && storage.requireStore().dataset(StreamDataset.class).usesLogLayout())
+            membership.setFinalizedLevel(FormatLevel.LOG_LAYOUT);
     }
 
     /** Describes the running restore, or returns empty if there is none. */

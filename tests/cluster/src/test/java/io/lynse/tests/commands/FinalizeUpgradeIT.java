@@ -85,6 +85,12 @@ class FinalizeUpgradeIT {
                     .until(() -> restored.api().get("/readyz").status() == 200);
             assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
+        // A crash directly after the installation leaves these markers.
+        Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT));
+        Files.write(directory.resolve("b/restoring"), new byte[0]);
+        try (Server restarted = node("b", store())) {
+            assertThat(restarted.api().metric("lynse_upgrade_finalized")).isOne();
+        }
     }
 
     @Test
