@@ -359,4 +359,11 @@ public final class Aggregation {
     boolean needsTime() {
         return needsTime;
     }
+
+    /**
+     * Returns whether each group gives a row of about its own size, and their number is unlimited.
+     */
+    public boolean resultIsAsLargeAsTable() {
+        return !keys.isEmpty() && top == null && seriesLimit == null && onlyAdds();
+    }
 }

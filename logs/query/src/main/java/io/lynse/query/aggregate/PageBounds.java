@@ -59,8 +59,11 @@ public final class PageBounds {
 
     /** A table may exceed its share of the page while the other tables do not use theirs. */
     boolean isFull(long tableBytes, QueryBudget budget) {
-        return tableBytes * tables.getAsInt() > page.bytesMax()
-                && budget.heldBytes() > page.bytesMax();
+        long bytes = tableBytes * tables.getAsInt();
+        // Pages that start together on a node have all counted on the same free memory.
+        if (bytes > budget.bytesMax() / 32 && budget.freeBytes() < budget.bytesMax() / 16)
+            return true;
+        return bytes > page.bytesMax() && budget.heldBytes() > page.bytesMax();
     }
 
     /** Lowers the end to a position, and returns whether it has moved. */

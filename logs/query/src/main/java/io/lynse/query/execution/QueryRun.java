@@ -181,6 +181,8 @@ final class QueryRun {
             approximate |= table.isApproximate();
             return;
         }
+        if (plan.coordinatorStages().isEmpty() && aggregation.resultIsAsLargeAsTable())
+            throw groups.refusal();
         PagedResult result = PagedResult.of(aggregation, groups, budget);
         for (Aggregation next : chained) result = result.then(next);
         var resultBytes = new AtomicLong();

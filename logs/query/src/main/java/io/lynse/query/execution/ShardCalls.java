@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -44,6 +45,9 @@ final class ShardCalls {
     private final Deadline deadline;
     private final Set<String> failed = new TreeSet<>();
     private final List<SkippedBlock> skippedBlocks = new ArrayList<>();
+
+    /** Counts down when a call of the last round ends, also if the round has failed. */
+    private CountDownLatch running = new CountDownLatch(0);
 
     /** The response of a shard, or the exception that the call threw. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -103,6 +107,7 @@ final class ShardCalls {
             Function<QueryShard, ShardRequest> requests,
             QueryException unsupported,
             BiConsumer<QueryShard, ValueInput> consumer) {
+        awaitLastRound();
         call(
                 targets,
                 shard -> encode(requests.apply(shard), blocksSkippedBy(shard)),
@@ -119,17 +124,38 @@ final class ShardCalls {
             Function<QueryShard, byte[]> requests,
             Consumer<Reply> check,
             BiConsumer<QueryShard, ValueInput> consumer) {
+        var round = new CountDownLatch(shards.size());
+        running = round;
         BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(shards.size() + 1);
         try (var memory = new ReplyMemory(budget, shards.size())) {
             QueryWork.releaseCore();
             for (QueryShard shard : shards) {
                 byte[] encoded = requests.apply(shard);
-                Runnable call = () -> replies.add(send(shard, encoded, memory));
+                Runnable call =
+                        () -> {
+                            try {
+                                replies.add(send(shard, encoded, memory));
+                            } finally {
+                                round.countDown();
+                            }
+                        };
                 if (shards.size() == 1) call.run();
                 else Thread.ofVirtual().name("lynse-query-call").start(call);
             }
             for (int left = shards.size(); left > 0; left--)
                 memory.release(consumeNext(replies, check, consumer));
+        }
+    }
+
+    /** Waits for the calls that a failed round has left running, so that retries do not pile up. */
+    private void awaitLastRound() {
+        QueryWork.releaseCore();
+        try {
+            while (!running.await(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
+                budget.checkDeadline();
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            throw QueryBudget.cancelled();
         }
     }
 

@@ -68,7 +68,8 @@ class QueryFailuresTest {
                     "main", IntStream.range(0, 1000).mapToObj(n -> event(n, "n", n)).toList());
             assertFails(
                     shards, "| stats list(n) by absent", QueryException.Code.QUERY_MEMORY_EXCEEDED);
-            assertThat(shards.run("| stats count by n").rows()).hasSize(1000);
+            assertFails(shards, "| stats count by n", QueryException.Code.QUERY_MEMORY_EXCEEDED);
+            assertThat(shards.run("| stats count by n | head 900").rows()).hasSize(900);
             assertThat(shards.executor.stats().memoryBytes()).isZero();
             assertThat(shards.a.openSnapshots).hasValue(0);
             assertThat(shards.run("from main").rows()).hasSize(1000);
