@@ -52,6 +52,9 @@ class QueryMemoryE2E {
                                     response -> response.status() != 429);
             assertThat(fitting.orFail("query").json().at("/data/rows/0/0").asLong())
                     .isEqualTo(15_000);
+            ApiResponse paged = query(events, "stats count by _raw | stats sum(count)");
+            assertThat(paged.orFail("query").json().at("/data/rows/0/0").asLong())
+                    .isEqualTo(lines.count());
             lines.send(100);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, lines.count()));
         }
