@@ -37,6 +37,10 @@ public final class Row implements FieldLookup {
 
     private @Nullable ChunkReader reader;
     private @Nullable Object chunkView;
+
+    /** Outlasts {@link #reset(Map)}, which a stage can call for each event. */
+    private @Nullable ChunkReader viewedReader;
+
     private String stream = "";
     private int position;
     private long computedChars;
@@ -67,7 +71,7 @@ public final class Row implements FieldLookup {
      */
     public Row reset(String stream, ChunkReader reader, int position) {
         QueryWork.nextEvent();
-        if (!reader.equals(this.reader)) chunkView = null;
+
         this.stream = stream;
         this.reader = reader;
         this.position = position;
@@ -90,6 +94,7 @@ public final class Row implements FieldLookup {
     public void clear() {
         reader = null;
         chunkView = null;
+        viewedReader = null;
         values.clear();
     }
 
@@ -140,9 +145,11 @@ public final class Row implements FieldLookup {
      * keeps the object while it is reset to events of the same chunk.
      */
     public <T> T chunkView(Class<T> type, BiFunction<String, ChunkReader, T> create) {
-        if (type.isInstance(chunkView)) return type.cast(chunkView);
+        if (reader().equals(viewedReader) && type.isInstance(chunkView))
+            return type.cast(chunkView);
         T view = create.apply(stream, reader());
         chunkView = view;
+        viewedReader = reader;
         return view;
     }
 

@@ -155,7 +155,11 @@ final class ValueShapes {
     private static int[] findDigits(byte[] shape, int from, int to) {
         var positions = new int[to - from];
         int count = 0;
-        for (int i = from; i < to; i++) if (shape[i] == '0') positions[count++] = i - from;
+        // A branch here would often be mispredicted.
+        for (int i = from; i < to; i++) {
+            positions[count] = i - from;
+            count += (((shape[i] & 0xFF) ^ '0') - 1) >>> 31;
+        }
         return Arrays.copyOf(positions, count);
     }
 
