@@ -103,7 +103,9 @@ public final class StreamServices implements AutoCloseable {
         // After the start, this process's own load comes from clients.
         Deadline startup = Deadline.after(Duration.ofSeconds(3));
         IdleCpuDetector cpu = IdleCpuDetector.ofThisMachine(() -> false);
-        resources.afterFirstPush(warmUp::startLogQl);
+        // A busy compiler would not optimize the code, and the queries would delay the pushes.
+        resources.afterFirstPush(
+                () -> warmUp.startLogQlWhen(IdleCpuDetector.ofThisMachine(() -> false)::isIdle));
         warmUp.startWhen(
                 () ->
                         hasStreams

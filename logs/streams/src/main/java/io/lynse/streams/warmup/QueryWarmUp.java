@@ -71,9 +71,9 @@ public final class QueryWarmUp implements AutoCloseable {
         return start(isDue, this::run);
     }
 
-    /** Starts a thread that runs the queries with which Grafana lists lines. */
-    public void startLogQl() {
-        start(() -> true, this::runLogQl);
+    /** Is like {@link #startWhen}, for the queries with which Grafana lists lines. */
+    public void startLogQlWhen(BooleanSupplier isDue) {
+        start(isDue, this::runLogQl);
     }
 
     private interface Workload {
@@ -134,9 +134,9 @@ public final class QueryWarmUp implements AutoCloseable {
             for (int i = 0; i < LOOKUPS && !isStopped(); i++) {
                 if (i > 0 && i % (LOOKUPS / SyntheticStream.OPENINGS) == 0) stream.reopen();
                 String query =
-                        switch (i % 30) {
+                        switch (i % 10) {
                             case 0 -> "{app=`app-1`}";
-                            case 10, 20 -> "{app=~`.+`} |= `absent`";
+                            case 5 -> "{app=~`.+`} |= `absent`";
                             default -> "{pod=`pod-" + i % SyntheticStream.PODS + "`}";
                         };
                 logQl.entries(

@@ -52,6 +52,14 @@ final class SyntheticStream implements EventSource, AutoCloseable {
     private static final List<String> MESSAGES =
             List.of("request completed", "the upstream server did not respond in time", "denied");
 
+    private static final List<String> PREFIXES =
+            List.of(
+                    "INFO [main] task ",
+                    "Jan  1 00:00:01 sshd: user=",
+                    "worker/",
+                    "[warning] \"slot\": ",
+                    "");
+
     private final Deque<SegmentFile> openings = new ArrayDeque<>();
     private final List<BatchChunk.Numbered> memtable = new ArrayList<>();
 
@@ -113,8 +121,13 @@ final class SyntheticStream implements EventSource, AutoCloseable {
         var event = new LogEvent();
         for (int number = MEMTABLE_EVENTS; number < EVENTS; number++) {
             int pod = number / 5 % PODS;
-            String text = "worker[" + number + "]: " + MESSAGES.get(number % MESSAGES.size());
-            parser.parse(event.reset(pod % 2 == 0 ? line(number) : text));
+            String text =
+                    PREFIXES.get(number % PREFIXES.size())
+                            + number
+                            + " "
+                            + MESSAGES.get(number % MESSAGES.size())
+                            + (number % 10 == 0 ? " trace=" + id(number) : "");
+            parser.parse(event.reset(pod % 6 == 0 ? line(number) : text));
             event.set("app", FieldType.STRING, "app-" + pod % 3)
                     .set("pod", FieldType.STRING, "pod-" + pod)
                     .set(PushedLabels.LABELS, FieldType.STRING, "app,pod");

@@ -35,7 +35,7 @@ class QueryWarmUpIT {
 
         try (var warmUp = new QueryWarmUp(executor, Compression.LZ4, directory)) {
             assertThat(warmUp.run()).isEqualTo(QueryWarmUp.LOOKUPS);
-            assertThat(warmUp.runLogQl()).isEqualTo(10 * 1_000 + 270 * 50);
+            assertThat(warmUp.runLogQl()).isEqualTo(30 * 1_000 + 240 * 50);
         }
 
         assertThat(directory).isEmptyDirectory();

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -49,7 +50,35 @@ public final class DetectedLevel {
     private static final Pattern KLOG =
             Pattern.compile("[IWEF]\\d{4}(?:\\d{4})? \\d\\d:\\d\\d:\\d\\d");
 
+    private static final Map<String, String> LEVEL_WORDS =
+            Map.ofEntries(
+                    Map.entry("trace", "trace"),
+                    Map.entry("debug", "debug"),
+                    Map.entry("info", "info"),
+                    Map.entry("warn", "warn"),
+                    Map.entry("error", "error"),
+                    Map.entry("critical", "critical"),
+                    Map.entry("fatal", "fatal"),
+                    Map.entry("notice", "info"),
+                    Map.entry("warning", "warn"),
+                    Map.entry("severe", "error"),
+                    Map.entry("crit", "critical"),
+                    Map.entry("emerg", "fatal"),
+                    Map.entry("panic", "fatal"));
+
+    // With a branch per character, each new kind of line would discard the compiled code.
+    private static final boolean[] ASCII_SEPARATORS =
+            asciiTable(each -> !Character.isLetterOrDigit(each) && "/._-".indexOf(each) < 0);
+    private static final boolean[] LEVEL_INITIALS =
+            asciiTable(each -> "cdefinpstw".indexOf(Character.toLowerCase(each)) >= 0);
+
     private DetectedLevel() {}
+
+    private static boolean[] asciiTable(IntPredicate test) {
+        var table = new boolean[128];
+        for (int each = 0; each < table.length; each++) table[each] = test.test(each);
+        return table;
+    }
 
     /**
      * What the client sent has priority over the fields of the line.
@@ -104,15 +133,7 @@ public final class DetectedLevel {
     }
 
     private static @Nullable String ofWord(String word) {
-        return switch (word) {
-            case "trace", "debug", "info", "warn", "error", "critical", "fatal" -> word;
-            case "notice" -> "info";
-            case "warning" -> "warn";
-            case "severe" -> "error";
-            case "crit" -> "critical";
-            case "emerg", "panic" -> "fatal";
-            default -> null;
-        };
+        return LEVEL_WORDS.get(word);
     }
 
     static String ofLine(String stored) {
@@ -122,8 +143,7 @@ public final class DetectedLevel {
                 && "IWEF".indexOf(line.charAt(0)) >= 0
                 && KLOG.matcher(line).lookingAt()) return ofInitial(line.charAt(0));
         for (int start = 0; start < Math.min(line.length(), SEARCHED_CHARS_MAX); ) {
-            int end = start;
-            while (end < line.length() && !isSeparator(line.charAt(end))) end++;
+            int end = wordEnd(line, start);
             if (end - start >= "INF".length()
                     && end - start <= "critical".length()
                     && mayStartLevel(line.charAt(start))
@@ -137,11 +157,14 @@ public final class DetectedLevel {
         return "unknown";
     }
 
+    private static int wordEnd(String line, int start) {
+        int end = start;
+        while (end < line.length() && !isSeparator(line.charAt(end))) end++;
+        return end;
+    }
+
     private static boolean mayStartLevel(char first) {
-        return switch (Character.toLowerCase(first)) {
-            case 'c', 'd', 'e', 'f', 'i', 'n', 'p', 's', 't', 'w' -> true;
-            default -> false;
-        };
+        return first < LEVEL_INITIALS.length && LEVEL_INITIALS[first];
     }
 
     private static String ofInitial(char initial) {
@@ -164,11 +187,8 @@ public final class DetectedLevel {
 
     /** A path or a name such as {@code /debug/vars} or {@code error.log} is one word. */
     private static boolean isSeparator(char next) {
-        if ((next >= 'a' && next <= 'z') || (next >= '0' && next <= '9')) return false;
-        return !Character.isLetterOrDigit(next)
-                && next != '/'
-                && next != '.'
-                && next != '_'
-                && next != '-';
+        return next < ASCII_SEPARATORS.length
+                ? ASCII_SEPARATORS[next]
+                : !Character.isLetterOrDigit(next);
     }
 }
