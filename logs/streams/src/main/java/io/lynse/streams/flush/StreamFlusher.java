@@ -39,7 +39,10 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** When ingestion pauses, memtables of this size are flushed, because segments scan faster. */
     private static final long IDLE_FLUSH_BYTES = 1 << 20;
 
-    /** A memtable of this size dominates the cost of a query, so a short pause suffices. */
+    /**
+     * A memtable of this size dominates the cost of a query, so a short pause of the whole process
+     * suffices. A single group pauses that long between any two pushes.
+     */
     private static final long LARGE_BYTES = 4 << 20;
 
     private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
@@ -109,6 +112,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** Starts the flushes that are due after an append to the given blocks. */
     public void onAppended(List<EventBlock> blocks) {
         appendedAtNanos = System.nanoTime();
+        budget.onAppended(appendedAtNanos);
         if (bufferedBytes() >= LARGE_BYTES && pauseCheckScheduled.compareAndSet(false, true))
             tasks.schedule(this::checkPause, SHORT_PAUSE);
         if (canFlush() && blocks.stream().anyMatch(this::isDue)) requestFlush();
@@ -116,8 +120,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     }
 
     private void checkPause() {
-        Duration remaining = SHORT_PAUSE.minusNanos(pauseNanos());
-        if (remaining.isPositive()) {
+        Duration remaining = SHORT_PAUSE.minusNanos(budget.pauseNanos());
+        if (remaining.isPositive() && bufferedBytes() >= LARGE_BYTES) {
             tasks.schedule(this::checkPause, remaining);
         } else {
             pauseCheckScheduled.set(false);
@@ -164,7 +168,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         long bytes = block.buffer().heapBytes();
         return bytes >= thresholdBytes
                 || (bytes > 0 && block.sealed())
-                || (bytes >= LARGE_BYTES && pauseNanos() >= SHORT_PAUSE.toNanos())
+                || (bytes >= LARGE_BYTES && budget.pauseNanos() >= SHORT_PAUSE.toNanos())
                 || (bytes >= IDLE_FLUSH_BYTES && pauseNanos() >= TICK.toNanos());
     }
 
