@@ -26,6 +26,10 @@ final class LogThread {
     private static final long IDLE = Long.MIN_VALUE;
 
     private final LogSettings settings;
+
+    /** Longer than the second between the batches of a log shipper. */
+    private static final Duration MARKER_SYNC_DELAY = Duration.ofSeconds(2);
+
     private final LogState state;
     private final ReentrantLock lock;
     private final Condition appendLockReleased;
@@ -39,6 +43,7 @@ final class LogThread {
     private final List<DurabilityListener> listeners = new CopyOnWriteArrayList<>();
 
     private boolean bufferSpaceRequested;
+    private boolean hasUnsyncedMarker; // Only the log thread uses it.
     private boolean syncRequested;
     private boolean appendLockHeld;
     private boolean closing;
@@ -222,7 +227,8 @@ final class LogThread {
     private boolean awaitWork() {
         lock.lock();
         try {
-            long idleNanos = settings.markerDelay().toNanos();
+            long idleNanos =
+                    (hasUnsyncedMarker ? MARKER_SYNC_DELAY : settings.markerDelay()).toNanos();
             while (true) {
                 if (!tasks.isEmpty()
                         || !syncs.isEmpty()
@@ -240,8 +246,11 @@ final class LogThread {
                     // A marker cannot be written inside an entry, so check again later.
                     idleNanos = settings.markerDelay().toNanos() + 1;
                 } else {
+                    // The first marker survives a crash of the process. The next entry's fsync
+                    // usually covers it.
                     state.putMarker();
-                    syncRequested = true;
+                    syncRequested = hasUnsyncedMarker;
+                    hasUnsyncedMarker = true;
                     return true;
                 }
             }
@@ -309,6 +318,7 @@ final class LogThread {
 
     private void syncAndNotify(long target, long recordedDurable) throws IOException {
         timeIo(writer::sync);
+        hasUnsyncedMarker = false;
         List<Waiter> satisfied;
         long durable;
         lock.lock();

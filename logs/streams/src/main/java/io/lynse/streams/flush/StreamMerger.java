@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
 public final class StreamMerger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamMerger.class);
 
+    private static final int OPEN_BLOCK_DIVISOR = 4;
+
     private final StreamTable table;
     private final SegmentOutput output;
     private final long smallBytes;
@@ -84,7 +86,12 @@ public final class StreamMerger implements AutoCloseable {
 
     private @Nullable MergeChoice choose(EventBlock block) {
         long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
-        return MergeChoice.choose(sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
+        boolean isFinal = block.sealed() && block.buffer().isEmpty();
+        // A merge would only copy the chunks of a larger segment, so that waits for the end of the
+        // block.
+        long limit =
+                table.usesLogLayout() && !isFinal ? smallBytes / OPEN_BLOCK_DIVISOR : smallBytes;
+        return MergeChoice.choose(sizes, limit, isFinal);
     }
 
     private void mergeNext() {
