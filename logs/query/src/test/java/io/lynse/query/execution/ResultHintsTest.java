@@ -133,7 +133,7 @@ class ResultHintsTest {
 
     @Test
     void aQueryThatReadsFewChunksGetsOnlyASample() {
-        assertThat(hints("| head 1 | table typo").getFirst().message()).contains("newest 8 events");
+        assertThat(hints("| head 1 | table typo").getFirst().message()).contains("8 recent events");
         assertThat(shards.openedChunks()).isLessThan(CHUNKS);
     }
 
