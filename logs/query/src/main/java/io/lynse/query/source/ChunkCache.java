@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 
 /**
- * Keeps small structures that queries derive from chunks, such as label indexes, for the whole
+ * Keeps small structures that queries derive from chunks, such as detected levels, for the whole
  * process. An entry depends only on its key, so it is never stale. Thread-safe.
  */
 public final class ChunkCache {

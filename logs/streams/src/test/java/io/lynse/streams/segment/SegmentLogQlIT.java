@@ -33,9 +33,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Verifies the results of LogQL's label indexes and template plans, and the reads that they save.
- */
+/** Verifies the results of LogQL's selectors and template plans, and the reads that they save. */
 class SegmentLogQlIT {
     /** Each % is a hole. */
     private static final List<String> TEMPLATES =
@@ -144,9 +142,8 @@ class SegmentLogQlIT {
     }
 
     @Test
-    void aSecondSelectorOnALabelReadsNoColumn() throws IOException {
-        assertThat(readsOfLast("column", entries("{job=~`a.+`}"), entries("{job=~`b.+`}")))
-                .isZero();
+    void withoutALabelTableASelectorReadsOneColumn() throws IOException {
+        assertThat(readsOfLast("column", entries("{job=~`b.+`}"))).isOne();
     }
 
     @Test
