@@ -63,7 +63,11 @@ class LauncherIT {
         script(path.resolve("ps"), "echo /sbin/init");
         script(
                 jdk.resolve("bin/java"),
-                "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
+                """
+                case $1 in @*) grep '^-' "${1#@}" && shift ;; esac
+                for word in "$@"; do echo "$word"; done
+                echo "pid $$"
+                """);
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
         // Keep the launcher from reading this machine's system directories.
@@ -388,6 +392,13 @@ class LauncherIT {
         RunResult missing = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
         assertThat(missing.code).isEqualTo(1);
         assertThat(missing.err).contains(file + " is missing");
+    }
+
+    /** Many tools on Linux cut a command line after 4 KiB, and the user's arguments come last. */
+    @Test
+    void leavesMostOfTheVisibleCommandLineToTheArguments() throws Exception {
+        script(jdk.resolve("bin/java"), "echo \"$*\"");
+        assertThat(serve("--port", "1").getFirst()).hasSizeLessThan(2_048).endsWith("--port 1");
     }
 
     @Test
