@@ -37,12 +37,12 @@ class MembershipSimulationPropertyTest {
                 .isThrownBy(() -> MembershipSimulation.run(1199504488, new MembershipBug(), false));
     }
 
-    /** In this seed, a member is placed beside an empty member of a group of unknown size. */
-    @Test
-    void aGroupOfUnknownSizeOverfillsNoDisk() {
+    /** In these seeds, a member is placed beside an empty member of a group of unknown size. */
+    @ParameterizedTest
+    @ValueSource(longs = {2897155709L, 2419103522L})
+    void aGroupOfUnknownSizeOverfillsNoDisk(long seed) {
         assertThatNoException()
-                .isThrownBy(
-                        () -> MembershipSimulation.run(2897155709L, new MembershipBug(), false));
+                .isThrownBy(() -> MembershipSimulation.run(seed, new MembershipBug(), false));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.lynse.tests.simulation.membership;
 
 import io.lynse.coordinator.placement.HostLiveness;
+import io.lynse.coordinator.placement.PlacedMember;
 import io.lynse.coordinator.placement.PlacementAction;
 import io.lynse.coordinator.placement.PlacementPolicy;
 import io.lynse.coordinator.placement.PlacementView;
@@ -201,14 +202,20 @@ final class ModelCluster {
     }
 
     /**
-     * A new leader cannot learn the size of a group whose in-sync members are all down. That must
-     * not stop the repair of other groups. The disk budget refuses a copy that no longer fits.
+     * A new leader cannot learn the size of a group whose in-sync members are all down or wiped.
+     * That must not stop the repair of other groups. The disk budget refuses a copy that no longer
+     * fits.
      */
     private boolean hasReportedSize(ShardGroupImage group) {
         PlacementView view = view();
         return view.members(group).stream()
-                .anyMatch(
-                        member ->
-                                member.inSync() && view.disks().containsKey(member.host().name()));
+                .anyMatch(member -> member.inSync() && reportedBytes(view, member) > 0);
+    }
+
+    private static long reportedBytes(PlacementView view, PlacedMember member) {
+        HostDisk disk = view.disks().get(member.host().name());
+        return disk == null
+                ? 0
+                : disk.memberBytes().getOrDefault(ModelDisk.nameOf(member.uri()), 0L);
     }
 }

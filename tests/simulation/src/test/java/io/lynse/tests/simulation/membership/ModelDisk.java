@@ -95,7 +95,7 @@ final class ModelDisk implements DiskSpace {
         budget = new DiskBudget();
     }
 
-    private static String nameOf(String uri) {
+    static String nameOf(String uri) {
         return uri.substring(uri.lastIndexOf('/') + 1);
     }
 
