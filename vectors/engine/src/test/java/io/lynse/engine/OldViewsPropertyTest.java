@@ -130,6 +130,7 @@ class OldViewsPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @ValueSource(longs = 9) // Combines long vectors with the small budget.
     @Tag("long")
     @Tag("repetitions")
     void oldViewsKeepTheirResultsOnMoreSeeds(long seed) throws IOException {
@@ -150,9 +151,11 @@ class OldViewsPropertyTest {
                         32 << 20,
                         1 + random.nextInt(5_000),
                         Duration.ofHours(1));
+        // The small budget holds one row. A larger batch bypasses the memtable.
+        long budget = seed % 4 == 1 ? 672 + (long) Float.BYTES * dimension : 64 << 20;
         try (pool;
                 segmentIndexes;
-                var flushes = new FlushScheduler(limits, seed % 4 == 1 ? 700 : 64 << 20, 2, gate);
+                var flushes = new FlushScheduler(limits, budget, 2, gate);
                 var indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
                 var collection =
                         Collection.open(
