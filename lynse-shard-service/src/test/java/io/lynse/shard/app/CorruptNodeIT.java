@@ -375,7 +375,8 @@ class CorruptNodeIT {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
         while (bytes[end - 1] == 0) end--;
-        bytes[end / 2] ^= 0x10;
+        // No checksum covers the padding of a log frame. An aligned byte is never padding.
+        bytes[(end / 2) & -Long.BYTES] ^= 0x10;
         Files.write(file, bytes);
     }
 
