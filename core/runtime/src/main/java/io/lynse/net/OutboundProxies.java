@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class OutboundProxies extends ProxySelector {
 
-    private final Map<String, ProxyUrl> urlsByScheme = new HashMap<>();
+    private final Map<String, Map.Entry<String, String>> variablesByScheme = new HashMap<>();
     private final NoProxyList exclusions;
     private final Properties properties;
     private final ProxySelector jvmSelector;
@@ -39,17 +39,12 @@ public final class OutboundProxies extends ProxySelector {
                         findVariable(environment, "no_proxy").map(Map.Entry::getValue).orElse(""));
         for (String scheme : List.of("http", "https")) {
             findVariable(environment, scheme + "_proxy")
-                    .map(variable -> ProxyUrl.parse(variable.getKey(), variable.getValue()))
                     .filter(_ -> !hasJvmProxy(scheme))
-                    .ifPresent(url -> urlsByScheme.put(scheme, url));
+                    .ifPresent(variable -> variablesByScheme.put(scheme, variable));
         }
     }
 
-    /**
-     * Reads the variables and properties of this process.
-     *
-     * @throws IllegalArgumentException if a proxy URL is malformed
-     */
+    /** Reads the variables and properties of this process. */
     public static OutboundProxies fromEnvironment() {
         return new OutboundProxies(System.getenv(), System.getProperties(), getDefault());
     }
@@ -64,7 +59,7 @@ public final class OutboundProxies extends ProxySelector {
 
     /** Returns whether a variable or a property sets a proxy for {@code http} or {@code https}. */
     public boolean hasProxy(String scheme) {
-        return urlsByScheme.containsKey(scheme) || hasJvmProxy(scheme);
+        return variablesByScheme.containsKey(scheme) || hasJvmProxy(scheme);
     }
 
     private boolean hasJvmProxy(String scheme) {
@@ -74,12 +69,12 @@ public final class OutboundProxies extends ProxySelector {
     /**
      * Returns the proxy for the target, without a DNS lookup.
      *
-     * @throws IllegalArgumentException if the protocol of that proxy is not supported
+     * @throws IllegalArgumentException if the URL of that proxy is malformed or not supported
      */
     @Override
     public List<Proxy> select(URI target) {
         if (exclusions.contains(target)) return List.of(Proxy.NO_PROXY);
-        ProxyUrl url = urlsByScheme.get(schemeOf(target));
+        ProxyUrl url = parseVariable(schemeOf(target));
         return url == null ? jvmSelector.select(target) : List.of(url.toProxy());
     }
 
@@ -94,11 +89,17 @@ public final class OutboundProxies extends ProxySelector {
 
     /** Returns the credentials of the proxy for {@code http} or {@code https}, if it has any. */
     public @Nullable PasswordAuthentication credentials(String scheme) {
-        ProxyUrl url = urlsByScheme.get(scheme);
+        ProxyUrl url = parseVariable(scheme);
         if (url != null) return url.credentials();
         String user = properties.getProperty(scheme + ".proxyUser");
         String password = properties.getProperty(scheme + ".proxyPassword", "");
         return user == null ? null : new PasswordAuthentication(user, password.toCharArray());
+    }
+
+    /** A variable is parsed only on use, because it may be meant for other programs. */
+    private @Nullable ProxyUrl parseVariable(String scheme) {
+        Map.Entry<String, String> variable = variablesByScheme.get(scheme);
+        return variable == null ? null : ProxyUrl.parse(variable.getKey(), variable.getValue());
     }
 
     private static String schemeOf(URI target) {

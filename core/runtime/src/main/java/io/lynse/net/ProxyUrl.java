@@ -12,34 +12,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The parsed value of a proxy variable. Errors never quote it, because it can hold a password. */
-record ProxyUrl(
-        String variable,
-        String scheme,
-        InetSocketAddress address,
-        @Nullable PasswordAuthentication credentials) {
+record ProxyUrl(InetSocketAddress address, @Nullable PasswordAuthentication credentials) {
 
     /**
-     * Credentials require a scheme, because the AWS SDK logs an {@code HTTP_PROXY} without one.
+     * The credentials end at the last {@code @}, because a user name can be an email address.
      * Unlike {@code URI}, the pattern accepts underscores, which container names often have.
      */
     private static final Pattern SYNTAX =
             Pattern.compile(
                     "(?:(?<scheme>[a-zA-Z][a-zA-Z0-9]*)://"
-                            + "(?:(?<user>[\\w.~!$&'()*+,;=%-]+)"
-                            + "(?::(?<password>[\\w.~!$&'()*+,;=%:-]*))?@)?)?"
+                            + "(?:(?<user>[^:/?#]*)(?::(?<password>[^/?#]*))?@)?)?"
                             + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/?");
 
     @SuppressWarnings("UnusedException") // the cause can quote the password
     static ProxyUrl parse(String variable, String value) {
         Matcher url = SYNTAX.matcher(value);
         if (!url.matches()) throw malformed(variable);
+        String scheme = Objects.requireNonNullElse(url.group("scheme"), "http");
+        if (!scheme.equalsIgnoreCase("http")) {
+            throw new IllegalArgumentException(
+                    variable
+                            + " must begin with http://, because SOCKS and TLS connections to a"
+                            + " proxy are not supported. To bypass the proxy, set NO_PROXY.");
+        }
         String user = url.group("user");
         String password = Objects.requireNonNullElse(url.group("password"), "");
         int port = Integer.parseInt(Objects.requireNonNullElse(url.group("port"), "80"));
         try {
             return new ProxyUrl(
-                    variable,
-                    Objects.requireNonNullElse(url.group("scheme"), "http"),
                     InetSocketAddress.createUnresolved(url.group("host"), port),
                     user == null
                             ? null
@@ -50,14 +50,7 @@ record ProxyUrl(
         }
     }
 
-    /** Checks the scheme only on use, because the variable may be meant for other programs. */
     Proxy toProxy() {
-        if (!scheme.equalsIgnoreCase("http")) {
-            throw new IllegalArgumentException(
-                    variable
-                            + " must begin with http://, because SOCKS and TLS connections to a"
-                            + " proxy are not supported. To bypass the proxy, set NO_PROXY.");
-        }
         return new Proxy(Proxy.Type.HTTP, address);
     }
 

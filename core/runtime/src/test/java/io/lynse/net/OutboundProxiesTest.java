@@ -116,6 +116,27 @@ class OutboundProxiesTest {
                 .withNoCause();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"me@example.com:secret", "me:p@ss", "DOMAIN\\me:a^b", ":token"})
+    void credentialsEndAtTheLastAtSign(String credentials) {
+        var proxies = of(Map.of("HTTPS_PROXY", "http://" + credentials + "@proxy.test:1"));
+        String header = proxies.authorization(TARGET).orElseThrow();
+
+        assertThat(proxies.select(TARGET)).containsExactly(proxy(1));
+        assertThat(Base64.getDecoder().decode(header.substring("Basic ".length())))
+                .asString()
+                .isEqualTo(credentials);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://api.test", "https://localhost", "http://other.test"})
+    void aMalformedVariableDoesNotAffectDirectConnections(URI target) {
+        var proxies = of(Map.of("HTTPS_PROXY", "not a URL", "NO_PROXY", "api.test"));
+
+        assertThat(proxies.select(target)).containsExactly(Proxy.NO_PROXY);
+        assertThat(proxies.authorization(target)).isEmpty();
+    }
+
     @Test
     void anUnsupportedProxyDoesNotAffectExcludedHosts() {
         assertThat(

@@ -48,6 +48,7 @@ import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
 import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
+import io.lynse.objectstore.store.AwsHttpService;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.snapshots.SnapshotSettings;
 import io.lynse.tls.Tls;
@@ -152,6 +153,7 @@ public class HttpApi {
                     // At debug level, the S3 client logs session tokens and the content of objects.
                     Map.entry("logging.level.org.apache.hc", "warn"),
                     Map.entry("logging.level.software.amazon.awssdk", "info"),
+                    Map.entry("logging.level." + AwsHttpService.PROXY_LOGGER, "off"),
                     // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs
                     // an unreachable node once.
                     Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),

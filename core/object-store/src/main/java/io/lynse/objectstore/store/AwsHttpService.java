@@ -23,9 +23,14 @@ import java.net.PasswordAuthentication;
  */
 public final class AwsHttpService implements SdkHttpService {
 
+    /**
+     * A process must turn this logger off. It prints a malformed {@code HTTP_PROXY} with its
+     * password.
+     */
+    public static final String PROXY_LOGGER = "software.amazon.awssdk.utils.internal.proxy";
+
     @Override
     public Apache5HttpClient.Builder createHttpClientBuilder() {
-        // Validation comes first, because the SDK's builder logs a malformed HTTP_PROXY.
         var planner = new RoutePlanner(OutboundProxies.fromEnvironment());
         return Apache5HttpClient.builder()
                 .proxyConfiguration(
@@ -58,8 +63,9 @@ public final class AwsHttpService implements SdkHttpService {
             String scheme = proxyScheme(target);
             HttpHost proxy =
                     super.determineProxy(new HttpHost(scheme, target.getHostName(), port), context);
+            if (proxy == null) return null;
             PasswordAuthentication user = proxies.credentials(scheme);
-            if (proxy != null && user != null) {
+            if (user != null) {
                 // The password is scoped to the proxy, so an endpoint cannot request it.
                 HttpClientContext.cast(context)
                         .setCredentialsProvider(

@@ -33,6 +33,7 @@ class OutboundProxyE2E {
 
     private static final List<String> HOSTS =
             List.of("sts.test", "s3.test", "embeddings.test", "webhook.test");
+    private static final String USER = "user@example.com";
     private static final String PASSWORD = "open-sesame";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -44,7 +45,7 @@ class OutboundProxyE2E {
     void startProxy() throws IOException {
         directory = Repository.freshDirectory("outbound-proxy");
         Certificate certificate = Certificate.forHosts(directory, "services", HOSTS);
-        proxy = new MockProxy(certificate.serverContext(), "user:" + PASSWORD);
+        proxy = new MockProxy(certificate.serverContext(), USER + ":" + PASSWORD);
         Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
         addJvmOptions(
                 LynseProcess.FAST_START_OPTIONS,
@@ -112,6 +113,19 @@ class OutboundProxyE2E {
     }
 
     @Test
+    void anUnusedMalformedUrlIsIgnoredAndNotLogged() throws IOException {
+        variables.put("HTTP_PROXY", "me@example.com:" + PASSWORD + "@127.0.0.1:" + proxy.port());
+        variables.put("HTTPS_PROXY", proxyUrl(PASSWORD));
+        configureServices("https", "https");
+        try (Node node = node()) {
+            assertThat(useServices(node.start().awaitReady().api()).status()).isEqualTo(200);
+
+            await().atMost(TIMEOUT).until(() -> proxy.servedHosts.contains("s3.test"));
+            assertThat(node.output()).doesNotContain(PASSWORD);
+        }
+    }
+
+    @Test
     void jvmPropertiesApplyToServicesButNotBetweenNodes() throws IOException {
         // An empty list makes the JVM's own selector use the proxy for loopback too.
         addJvmOptions("-Dhttp.nonProxyHosts=");
@@ -119,7 +133,7 @@ class OutboundProxyE2E {
             addJvmOptions(
                     prefix + "Host=127.0.0.1",
                     prefix + "Port=" + proxy.port(),
-                    prefix + "User=user",
+                    prefix + "User=" + USER,
                     prefix + "Password=" + PASSWORD);
         }
         configureEmbeddings("https");
@@ -136,7 +150,7 @@ class OutboundProxyE2E {
     }
 
     private String proxyUrl(String password) {
-        return "http://user:" + password + "@127.0.0.1:" + proxy.port();
+        return "http://" + USER + ":" + password + "@127.0.0.1:" + proxy.port();
     }
 
     private void addJvmOptions(String... options) {
