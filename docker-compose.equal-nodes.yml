@@ -27,6 +27,8 @@ x-environment: &environment
   LYNSE_STORAGE_S3_BUCKET: ${S3_BUCKET-lynse}
   LYNSE_STORAGE_S3_ENDPOINT: http://s3:8333
   LYNSE_STORAGE_S3_FORCE_PATH_STYLE: "true"
+  # Docker passes its proxy to every container, but a proxy cannot reach the Compose network.
+  no_proxy: s3,${no_proxy:-},${NO_PROXY:-}
   # These example credentials are public. Replace them with your own.
   AWS_ACCESS_KEY_ID: &s3-user example-s3-user
   AWS_SECRET_ACCESS_KEY: &s3-password example-s3-password
@@ -82,8 +84,8 @@ services:
       test:
         - CMD-SHELL
         - >-
-          wget -qO /dev/null http://127.0.0.1:8333/healthz || exit 1;
-          wget -qO /dev/null "http://127.0.0.1:8888/buckets/$$BUCKET/" && exit 0;
+          wget -Y off -qO /dev/null http://127.0.0.1:8333/healthz || exit 1;
+          wget -Y off -qO /dev/null "http://127.0.0.1:8888/buckets/$$BUCKET/" && exit 0;
           echo "s3.bucket.create -name $$BUCKET" | weed shell -master=127.0.0.1:9333; exit 1
       interval: 3s
       timeout: 20s
@@ -100,7 +102,7 @@ services:
       node-2: {condition: service_healthy}
       node-3: {condition: service_healthy}
     healthcheck:
-      test: [CMD-SHELL, "wget -qO- http://127.0.0.1/readyz >/dev/null || exit 1"]
+      test: [CMD-SHELL, "wget -Y off -qO- http://127.0.0.1/readyz >/dev/null || exit 1"]
       interval: 5s
       timeout: 5s
       retries: 24
@@ -111,7 +113,7 @@ services:
     profiles: [grafana]
     depends_on: *after-settings
     logging: *logging
-    environment: {LYNSE_URL: "http://nginx"}
+    environment: {LYNSE_URL: "http://nginx", NO_PROXY: "nginx,${no_proxy:-},${NO_PROXY:-}"}
     volumes: ["grafana:/var/lib/grafana"]
 
 secrets:

@@ -135,7 +135,7 @@ services:
     depends_on: *after-settings
     volumes: ["prometheus:/prometheus", "prometheus-settings:/etc/prometheus:ro"]
     healthcheck:
-      test: [CMD-SHELL, "wget -qO- http://127.0.0.1:9090/-/ready >/dev/null || exit 1"]
+      test: [CMD-SHELL, "wget -Y off -qO- http://127.0.0.1:9090/-/ready >/dev/null || exit 1"]
       interval: 5s
       timeout: 5s
       retries: 24
@@ -146,7 +146,7 @@ services:
     profiles: [grafana]
     depends_on: *after-settings
     logging: *logging
-    environment: {LYNSE_URL: "http://coordinator:7637"}
+    environment: {LYNSE_URL: "http://coordinator:7637", NO_PROXY: "coordinator,${no_proxy:-},${NO_PROXY:-}"}
     volumes: ["grafana:/var/lib/grafana"]
 
 # These example keys are public. Replace the files with your own.

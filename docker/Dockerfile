@@ -53,6 +53,7 @@ RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/app
 
 FROM ${BASE_IMAGE} AS service
 # Health checks and the chart's hooks use wget, which the Temurin image does not include.
+# Its option -Y off bypasses the proxy that Docker passes to containers. BusyBox has no --no-proxy.
 RUN command -v wget >/dev/null || { apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/* /var/cache/apt/*; }
 ARG SERVICE
 WORKDIR /app
@@ -99,7 +100,7 @@ FROM service AS lynse-shard-service
 ENV LYNSE_PORT=7637
 EXPOSE 7637 17637 6333 6334
 HEALTHCHECK --interval=5s --timeout=5s --start-period=300s --retries=6 \
-  CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
+  CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -Y off -qO- "http://$own" >/dev/null 2>&1 || wget -Y off -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
 
 FROM lynse-shard-service AS lynse-coordinator-service
 ENV LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
@@ -109,6 +110,6 @@ FROM service AS lynse-node
 EXPOSE 3100 9400 6333 6334
 # The start period is long, because a node opens its HTTP port only after it has joined the cluster.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=600s --retries=6 \
-  CMD own="127.0.0.1:${LYNSE_PORT:-3100}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
+  CMD own="127.0.0.1:${LYNSE_PORT:-3100}/readyz"; wget -Y off -qO- "http://$own" >/dev/null 2>&1 || wget -Y off -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
 
 FROM ${SERVICE}

@@ -589,7 +589,7 @@ containers:
       - |
         ask() {
           echo "$*" >&2
-          wget -qO- {{ if $tlsSecret }}--ca-certificate /etc/lynse-tls/ca.crt {{ end }}--header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
+          wget -Y off -qO- {{ if $tlsSecret }}--ca-certificate /etc/lynse-tls/ca.crt {{ end }}--header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
         }
         {{- .script | nindent 8 }}
 {{- end -}}

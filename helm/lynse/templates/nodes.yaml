@@ -115,7 +115,7 @@ spec:
                     deadline=$(($(date +%s) + {{ max 0 (sub $node.terminationGracePeriodSeconds 45) }}))
                     sleep {{ $node.preStopSeconds }}
                     while [ "$(date +%s)" -lt "$deadline" ] &&
-                      timeout 5 wget -qO- "{{ include "lynse.scheme" . }}://127.0.0.1:$LYNSE_PORT/health"{{ if include "lynse.tlsSecret" . }} --no-check-certificate{{ end }} | grep -q '"degraded":true'; do
+                      timeout 5 wget -Y off -qO- "{{ include "lynse.scheme" . }}://127.0.0.1:$LYNSE_PORT/health"{{ if include "lynse.tlsSecret" . }} --no-check-certificate{{ end }} | grep -q '"degraded":true'; do
                       sleep 1
                     done
           resources: {{- toYaml $node.resources | nindent 12 }}

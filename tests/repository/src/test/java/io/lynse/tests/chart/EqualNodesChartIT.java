@@ -124,7 +124,7 @@ class EqualNodesChartIT {
         Path requests = Files.createFile(directory.resolve("requests"));
         String wget =
                 """
-                echo "$2" >>"$REQUESTS"
+                echo "$4" >>"$REQUESTS"
                 [ "$(wc -l <"$REQUESTS")" -le 2 ] && echo '{"degraded":true}' || echo '{"degraded":false}'
                 """;
         ContainerScript.run(
