@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.http.TestServer;
 import io.lynse.http.logs.LogTestServer;
 import io.lynse.loki.LokiRoutes;
+import io.lynse.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,13 +22,23 @@ import java.util.Map;
 /** Requests with the headers of browsers and proxies, to a node without keys. */
 class ForeignOriginIT {
     private static final String FOREIGN = "http://page.example";
+    private static final String LISTED = "https://app.example";
+    private static final int OTLP_PORT = FreePorts.find(1).getFirst();
 
     @SuppressWarnings("NullAway.Init")
     private static LogTestServer server;
 
     @BeforeAll
     static void start() {
-        server = new LogTestServer(Map.of(), ShipperRoutes.class, LokiRoutes.class);
+        server =
+                new LogTestServer(
+                        Map.of(
+                                "lynse.clients.allowed-origins",
+                                LISTED,
+                                "lynse.logs.otlp-listen",
+                                "127.0.0.1:" + OTLP_PORT),
+                        ShipperRoutes.class,
+                        LokiRoutes.class);
     }
 
     @AfterAll
@@ -53,6 +65,8 @@ class ForeignOriginIT {
                     other scheme           | 403 | Origin https://HOST Sec-Fetch-Site cross-site
                     other subdomain        | 403 | Origin https://a.db.example Sec-Fetch-Site same-site
                     sandbox or local file  | 403 | Origin null
+                    listed page            | 200 | Origin https://app.example Sec-Fetch-Site cross-site
+                    listed name as prefix  | 403 | Origin https://app.example.org
                     """)
     void onlyAForeignPageCannotWrite(String sender, int status, String headers) {
         String[] pairs =
@@ -105,13 +119,89 @@ class ForeignOriginIT {
         assertThat(preflight.headers().allValues("Access-Control-Allow-Origin")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Bearer, 200",
+        "APIKey, 200",
+        "Splunk, 200",
+        "Basic, 403",
+        "Digest, 403",
+        "Negotiate, 403",
+        "NTLM, 403"
+    })
+    void aKeyIsEnoughUnlessABrowserCanAddItsHeader(String scheme, int status) {
+        String[] headers = {"Origin", "tauri://localhost", "Authorization", scheme + " YTpi"};
+        assertThat(send("POST /api/v1/ingest/raw", headers).statusCode()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/drop_database",
+                "/_bulk",
+                "/loki/api/v1/push",
+                "/v1/logs",
+                "/services/collector/raw"
+            })
+    void aListedOriginPassesThePreflight(String path) {
+        assertAllowed(
+                200,
+                send("OPTIONS " + path, "Origin", LISTED, "Access-Control-Request-Method", "POST"));
+    }
+
+    @Test
+    void theListAlsoAppliesToTheOtlpPort() {
+        assertAllowed(
+                200,
+                send(
+                        OTLP_PORT,
+                        "OPTIONS /v1/logs",
+                        "Origin",
+                        LISTED,
+                        "Access-Control-Request-Method",
+                        "POST"));
+        assertAllowed(
+                200,
+                send(
+                        OTLP_PORT,
+                        "POST /v1/logs",
+                        "Origin",
+                        LISTED,
+                        "Content-Type",
+                        "application/json"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST /api/v1/query, 200",
+        "GET /console/, 200",
+        "POST /drop_database, 400",
+        "GET /a%00b, 400"
+    })
+    void aListedOriginCanReadResultsAndErrors(String route, int status) {
+        assertAllowed(status, send(route, "Origin", LISTED));
+    }
+
+    private static void assertAllowed(int status, HttpResponse<byte[]> response) {
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.headers().allValues("Access-Control-Allow-Origin"))
+                .containsExactly(LISTED);
+        assertThat(response.headers().allValues("Access-Control-Allow-Credentials")).isEmpty();
+        assertThat(response.headers().allValues("Vary")).contains("Origin");
+    }
+
     private static HttpResponse<byte[]> send(String route, String... headers) {
+        return send(server.http.uri("/").getPort(), route, headers);
+    }
+
+    private static HttpResponse<byte[]> send(int port, String route, String... headers) {
         String[] parts = route.split(" ", -1);
-        URI uri = URI.create("http://" + server.http.uri("/").getAuthority() + parts[1]);
+        URI uri = URI.create("http://127.0.0.1:" + port + parts[1]);
+        String body = port == OTLP_PORT ? "{\"resourceLogs\": []}" : "{\"q\": \"x\"}";
         return server.http.send(
                 HttpRequest.newBuilder(uri)
                         .headers(headers)
-                        .method(parts[0], HttpRequest.BodyPublishers.ofString("{\"q\": \"x\"}"))
+                        .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
                         .build());
     }
 }

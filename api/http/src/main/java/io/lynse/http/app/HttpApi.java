@@ -1,13 +1,16 @@
 package io.lynse.http.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.config.settings.ClientSettings;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.StoreSettings;
 import io.lynse.files.FileDescriptors;
+import io.lynse.http.auth.AllowedOrigins;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
+import io.lynse.http.auth.CorsFilter;
 import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.auth.KeyController;
 import io.lynse.http.auth.KeysFile;
@@ -84,7 +87,7 @@ import java.util.function.Supplier;
  * ServiceInfo}.
  *
  * <p>A request passes the filters in this order: route lookup, request id and timer, shipper
- * protocol, console files, origin, API key, body limits, quotas, query registry.
+ * protocol, CORS, console files, origin, API key, body limits, quotas, query registry.
  *
  * <p>The other protocols have their own configurations. A service imports those of the shippers
  * before this class, and that of Loki after it. Routes with a regular expression are tried in the
@@ -92,6 +95,7 @@ import java.util.function.Supplier;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
+    ClientSettings.class,
     HttpApiSettings.class,
     LogApiSettings.class,
     RestoreSettings.class,
@@ -117,9 +121,6 @@ public class HttpApi {
 
     /** The lowest order for a service's own filters, which run after the filters of the API. */
     public static final int FILTERS_END = Ordered.HIGHEST_PRECEDENCE + 100;
-
-    /** The order of a filter that runs after the route lookup, and before the key is checked. */
-    public static final int BEFORE_API_KEY = Ordered.HIGHEST_PRECEDENCE + 2;
 
     private static final int CONNECTIONS_MAX = 8192; // Tomcat's default
 
@@ -247,10 +248,12 @@ public class HttpApi {
     }
 
     @Bean
-    TomcatCustomizer tomcatCustomizer(HttpApiSettings settings) {
+    TomcatCustomizer tomcatCustomizer(HttpApiSettings settings, AllowedOrigins origins) {
         FileDescriptors.warnIfLimitIsLow();
         return new TomcatCustomizer(
-                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LONG_URLS), settings.drainTimeout());
+                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LONG_URLS),
+                settings.drainTimeout(),
+                origins);
     }
 
     @Bean
@@ -294,6 +297,16 @@ public class HttpApi {
     }
 
     @Bean
+    AllowedOrigins allowedOrigins(ClientSettings settings) {
+        return new AllowedOrigins(settings.allowedOrigins());
+    }
+
+    @Bean
+    FilterRegistrationBean<CorsFilter> allowedOriginsFilter(AllowedOrigins origins) {
+        return registered(new CorsFilter(origins), 1);
+    }
+
+    @Bean
     FilterRegistrationBean<ConsoleFilter> consoleFilter() {
         FilterRegistrationBean<ConsoleFilter> registration = registered(new ConsoleFilter(), 2);
         registration.setUrlPatterns(List.of("/console/*"));
@@ -301,8 +314,8 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<OriginFilter> originFilter() {
-        return registered(new OriginFilter(), 2);
+    FilterRegistrationBean<OriginFilter> originFilter(AllowedOrigins origins) {
+        return registered(new OriginFilter(origins), 2);
     }
 
     @Bean

@@ -16,13 +16,14 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import java.io.IOException;
+import java.util.regex.Pattern;
 
 /**
  * Refuses writes and WebSockets from web pages of other origins, on every port.
  *
  * <p>A browser lets any page send a POST, and only hides the response. It does not even hide the
- * messages of a WebSocket. Both requests have an {@code Origin} header. Other clients send none,
- * and Grafana's proxy removes it.
+ * messages of a WebSocket. Both requests have an {@code Origin} header. Desktop applications and
+ * browser extensions send it too. Other clients send none, and Grafana's proxy removes it.
  */
 public final class OriginFilter implements Filter {
     /**
@@ -31,19 +32,33 @@ public final class OriginFilter implements Filter {
      */
     private static final String SAME_ORIGIN = "X-Lynse-Same-Origin";
 
+    /** Browsers add Basic, Digest, Negotiate and NTLM by themselves, but never these schemes. */
+    private static final Pattern EXPLICIT_SCHEME = Pattern.compile("(?i)(Bearer|ApiKey|Splunk) ");
+
+    private final AllowedOrigins origins;
+
+    public OriginFilter(AllowedOrigins origins) {
+        this.origins = origins;
+    }
+
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         var in = (HttpServletRequest) request;
         String origin = in.getHeader("Origin");
-        if (origin == null || isPlainRead(in) || isOwn(origin, in) || isListed(origin, in)) {
+        if (origin == null
+                || isPlainRead(in)
+                || isOwn(origin, in)
+                || hasExplicitKey(in)
+                || origins.allows(in)) {
             chain.doFilter(request, response);
             return;
         }
         String reason =
-                "A web page of another origin cannot write or open a WebSocket. If a proxy serves"
-                    + " the page and Lynse under one address, let it set X-Forwarded-Host. For the"
-                    + " Qdrant-compatible API, list the origin in --qdrant-cors-origins.";
+                "A web page of another origin cannot write or open a WebSocket. Send the key as"
+                    + " Authorization: Bearer KEY, or list the origin in --allowed-origins. If a"
+                    + " proxy serves the page and Lynse under one address, let it set"
+                    + " X-Forwarded-Host.";
         HttpErrors.write(
                 in,
                 (HttpServletResponse) response,
@@ -89,8 +104,14 @@ public final class OriginFilter implements Filter {
                         && authority.equalsIgnoreCase(forwarded.split(",", 2)[0].strip()));
     }
 
-    private static boolean isListed(String origin, HttpServletRequest request) {
+    /**
+     * A foreign page needs a preflight for these headers. {@link ApiKeyFilter} verifies the key.
+     */
+    private static boolean hasExplicitKey(HttpServletRequest request) {
         SeparatePort port = SeparatePort.of(request);
-        return port != null && port.allowsOrigin(origin);
+        String keyHeader = port == null ? null : port.keyHeader();
+        if (keyHeader != null && request.getHeader(keyHeader) != null) return true;
+        String authorization = request.getHeader("Authorization");
+        return authorization != null && EXPLICIT_SCHEME.matcher(authorization).lookingAt();
     }
 }

@@ -89,7 +89,7 @@ public final class ConsoleFilter implements Filter {
         response.setHeader("Referrer-Policy", "no-referrer");
         // File names have no version, so the browser must revalidate to notice an upgrade.
         response.setHeader("Cache-Control", "no-cache");
-        response.setHeader("Vary", "Accept-Encoding");
+        response.addHeader("Vary", "Accept-Encoding");
         if (new ServletWebRequest(request, response).checkNotModified(file.etag())) return;
 
         boolean gzip = acceptsGzip(request.getHeader("Accept-Encoding"));

@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * A port with its own routes and its own error format. Its paths may equal those of the HTTP port.
@@ -39,9 +40,9 @@ public interface SeparatePort {
         return requestPath;
     }
 
-    /** Returns whether the web pages of another origin may write through this port. */
-    default boolean allowsOrigin(String origin) {
-        return false;
+    /** Returns the foreign origins that may call this port, besides those of all ports. */
+    default List<String> additionalOrigins() {
+        return List.of();
     }
 
     /** Returns a header that can carry the API key, in addition to {@code Authorization}. */

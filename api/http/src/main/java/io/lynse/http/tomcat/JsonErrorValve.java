@@ -1,5 +1,6 @@
 package io.lynse.http.tomcat;
 
+import io.lynse.http.auth.AllowedOrigins;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.SeparatePort;
@@ -25,6 +26,12 @@ final class JsonErrorValve extends ErrorReportValve {
      * dispatched.
      */
     static final String REJECTION = HttpRejection.class.getName();
+
+    private final AllowedOrigins origins;
+
+    JsonErrorValve(AllowedOrigins origins) {
+        this.origins = origins;
+    }
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
@@ -62,13 +69,15 @@ final class JsonErrorValve extends ErrorReportValve {
         }
     }
 
-    private static void send(Response response, HttpRejection rejection) throws IOException {
+    private void send(Response response, HttpRejection rejection) throws IOException {
         response.setSuspended(false);
         response.resetBuffer(true);
         // Tomcat closes the connection after these errors, but does not announce it. A client
         // would send its next request on that connection, and get no response.
         if (UNANNOUNCED_CLOSES.contains(rejection.status()))
             response.setHeader("Connection", "close");
+        // An error that Tomcat detects passes no filter.
+        origins.setHeaders(response.getRequest(), response);
         HttpErrors.json(response.getRequest(), response, rejection);
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.http.tomcat;
 
+import io.lynse.http.auth.AllowedOrigins;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -25,6 +26,7 @@ public final class TomcatCustomizer
 
     private final MemoryBudget queryBudget;
     private final Duration drainTimeout;
+    private final AllowedOrigins origins;
 
     /**
      * Long queries have their own budget because they are read before the API key is checked.
@@ -35,7 +37,7 @@ public final class TomcatCustomizer
      * @param drainTimeout how long a stopping server serves requests on connections that are
      *     already open
      */
-    public TomcatCustomizer(long queryHeapBytes, Duration drainTimeout) {
+    public TomcatCustomizer(long queryHeapBytes, Duration drainTimeout, AllowedOrigins origins) {
         if (drainTimeout.isNegative()) {
             throw new IllegalArgumentException(
                     "lynse.http.drain-timeout must not be negative: " + drainTimeout);
@@ -47,6 +49,7 @@ public final class TomcatCustomizer
                         MemoryPool.ofThisProcess()
                                 .open(MemoryUse.LONG_URLS, Math.max(queryHeapBytes, longestQuery)));
         this.drainTimeout = drainTimeout;
+        this.origins = origins;
     }
 
     MemoryBudget queryBudget() {
@@ -83,11 +86,11 @@ public final class TomcatCustomizer
         protocol.setMaxConnections(Math.min(protocol.getMaxConnections(), connections));
     }
 
-    private static void replaceErrorValve(StandardHost host) {
+    private void replaceErrorValve(StandardHost host) {
         for (Valve valve : host.getPipeline().getValves()) {
             if (valve instanceof ErrorReportValve) host.getPipeline().removeValve(valve);
         }
-        host.getPipeline().addValve(new JsonErrorValve());
+        host.getPipeline().addValve(new JsonErrorValve(origins));
         // Otherwise the host adds the HTML valve.
         host.setErrorReportValveClass(JsonErrorValve.class.getName());
     }

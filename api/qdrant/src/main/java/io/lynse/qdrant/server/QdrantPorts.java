@@ -119,14 +119,6 @@ public class QdrantPorts {
     }
 
     @Bean
-    FilterRegistrationBean<CorsFilter> qdrantCorsFilter(QdrantServer server) {
-        var registration = new FilterRegistrationBean<>(server.cors());
-        registration.setOrder(HttpApi.BEFORE_API_KEY);
-        registration.addUrlPatterns("/*");
-        return registration;
-    }
-
-    @Bean
     FilterRegistrationBean<QdrantServer> qdrantFilter(QdrantServer server) {
         var registration = new FilterRegistrationBean<>(server);
         registration.setOrder(HttpApi.FILTERS_END + 1);

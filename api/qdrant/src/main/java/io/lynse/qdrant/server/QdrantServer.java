@@ -40,7 +40,6 @@ final class QdrantServer
     private final List<QdrantPort> ports = new ArrayList<>();
     private final List<SeparateConnector> connectors = new ArrayList<>();
     private final RequestStatistics statistics;
-    private final CorsFilter cors;
     private @Nullable RestMount mount;
 
     /**
@@ -57,10 +56,9 @@ final class QdrantServer
             Supplier<List<RestEndpoint.Source>> endpoints,
             RequestStatistics statistics) {
         this.statistics = statistics;
-        cors = new CorsFilter(settings.corsOrigins());
         Integer httpPort = settings.httpPort();
         if (httpPort != null) {
-            var rest = new RestPort(dispatcher, endpoints, cors);
+            var rest = new RestPort(dispatcher, endpoints, settings.corsOrigins());
             ports.add(rest);
             mount = new RestMount(rest);
             var connector = SeparateConnector.http(rest, httpPort, "--qdrant-http-port", tls);
@@ -79,10 +77,6 @@ final class QdrantServer
     @Override
     public @Nullable SeparatePort portOf(String requestPath) {
         return RestMount.covers(requestPath) ? mount : null;
-    }
-
-    CorsFilter cors() {
-        return cors;
     }
 
     @Override

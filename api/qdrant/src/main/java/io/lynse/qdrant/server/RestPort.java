@@ -39,16 +39,16 @@ final class RestPort extends QdrantPort {
 
     private final Supplier<Dispatcher> dispatcher;
     private final Supplier<List<RestEndpoint.Source>> sources;
-    private final CorsFilter cors;
+    private final List<String> origins;
     private final SingletonSupplier<Routing> routing = SingletonSupplier.of(this::collect);
 
     RestPort(
             Supplier<Dispatcher> dispatcher,
             Supplier<List<RestEndpoint.Source>> sources,
-            CorsFilter cors) {
+            List<String> origins) {
         this.dispatcher = dispatcher;
         this.sources = sources;
-        this.cors = cors;
+        this.origins = origins;
     }
 
     @Override
@@ -62,8 +62,8 @@ final class RestPort extends QdrantPort {
     }
 
     @Override
-    public boolean allowsOrigin(String origin) {
-        return cors.lists(origin);
+    public List<String> additionalOrigins() {
+        return origins;
     }
 
     @Override
@@ -90,19 +90,6 @@ final class RestPort extends QdrantPort {
             return;
         }
         throw QdrantErrors.notFound("no such route: " + method + " " + path);
-    }
-
-    /** An error that Tomcat detects passes no filter, and needs the CORS headers too. */
-    @Override
-    public void sendError(
-            HttpServletRequest request,
-            HttpServletResponse response,
-            int status,
-            String code,
-            String message)
-            throws IOException {
-        var _ = cors.setHeaders(request, response);
-        super.sendError(request, response, status, code, message);
     }
 
     private Routing collect() {

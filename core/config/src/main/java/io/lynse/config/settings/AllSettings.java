@@ -15,6 +15,7 @@ public final class AllSettings {
                     ProcessSettings.class,
                     HttpApiSettings.class,
                     TlsSettings.class,
+                    ClientSettings.class,
                     LogApiSettings.class,
                     SyslogSettings.class,
                     AlertSettings.class,

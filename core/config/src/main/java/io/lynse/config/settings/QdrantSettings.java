@@ -12,7 +12,6 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** The settings of the Qdrant-compatible API. A port that is null stays closed. */
 @SettingGroup(topic = "qdrant")
@@ -51,9 +50,8 @@ public record QdrantSettings(
                         section = "qdrant",
                         label = "ORIGIN",
                         help =
-                                "Origins of the web pages that may call the Qdrant-compatible REST"
-                                        + " API, such as `https://app.example.com`. `*` allows"
-                                        + " every origin.")
+                                "Origins that may call the Qdrant REST port only, in addition to"
+                                        + " `--allowed-origins`. `*` allows every origin.")
                 @DefaultValue
                 List<String> corsOrigins,
         @Env("LYNSE_QDRANT_REQUIRE_CONDITIONS")
@@ -66,25 +64,10 @@ public record QdrantSettings(
                 @DefaultValue("false")
                 boolean requireConditions) {
 
-    /** A browser sends an origin without a path, and without the default port of its scheme. */
-    private static final Pattern ORIGIN =
-            Pattern.compile(
-                    "(?i)(?!http://.*:80$|https://.*:443$)[a-z][a-z0-9+.-]*://"
-                            + "([a-z0-9._-]+|\\[[0-9a-f:.]+])(:[0-9]{1,5})?");
-
     public QdrantSettings {
         Definition.checkAll(
                 QdrantSettings.class, httpPort, grpcPort, database, corsOrigins, requireConditions);
-        corsOrigins = corsOrigins.stream().filter(origin -> !origin.isEmpty()).toList();
-        for (String origin : corsOrigins) {
-            if (!origin.equals("*") && !ORIGIN.matcher(origin).matches()) {
-                throw new IllegalArgumentException(
-                        "--qdrant-cors-origins: expected * or an origin such as"
-                                + " https://app.example.com, without a path, a wildcard or the"
-                                + " scheme's default port: "
-                                + origin);
-            }
-        }
+        corsOrigins = ClientSettings.checkOrigins("--qdrant-cors-origins", corsOrigins);
         if (httpPort != null && httpPort.equals(grpcPort)) {
             throw new IllegalArgumentException(
                     "--qdrant-http-port and --qdrant-grpc-port must differ: " + httpPort);

@@ -279,7 +279,10 @@ class SearchPlanPageIT {
                                 .send("POST", "/collections/items/points/delete", foreign, body)
                                 .status())
                 .isEqualTo(200);
-        assertThat(admin.send("POST", QDRANT + "/points/delete", foreign, body).status())
+        assertThat(
+                        admin.withKey("")
+                                .send("POST", QDRANT + "/points/delete", foreign, body)
+                                .status())
                 .isEqualTo(403);
         var preflight = Map.of("Origin", LISTED_ORIGIN, "Access-Control-Request-Method", "DELETE");
         assertThat(

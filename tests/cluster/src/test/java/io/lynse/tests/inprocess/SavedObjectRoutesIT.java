@@ -81,7 +81,8 @@ class SavedObjectRoutesIT {
     private static void checkSavedQueries(Api writer, Api reader) throws IOException {
         byte[] fromPage = "{\"name\": \"a\", \"q\": \"b | delete\"}".getBytes(UTF_8);
         assertError(
-                writer.send("POST", QUERIES, Map.of("Origin", "http://page.example"), fromPage),
+                writer.withKey("")
+                        .send("POST", QUERIES, Map.of("Origin", "http://page.example"), fromPage),
                 403,
                 "FORBIDDEN");
         assertThat(reader.get(QUERIES).text()).isEqualTo("{\"data\":[]}");

@@ -387,7 +387,9 @@ abstract class LokiApiContract {
                 .isEqualTo(101);
         assertThat(
                         TailClient.handshakeStatus(
-                                api, Map.of("Origin", "http://127.0.0.1:1"), logs.selector()))
+                                api.withKey(""),
+                                Map.of("Origin", "http://127.0.0.1:1"),
+                                logs.selector()))
                 .isEqualTo(403);
         assertThat(TailClient.handshakeStatus(api, Map.of(), "rate({a=`b`}[1m])")).isEqualTo(400);
         assertError(client().send("tail", "query", logs.selector()), 400, "WebSocket");

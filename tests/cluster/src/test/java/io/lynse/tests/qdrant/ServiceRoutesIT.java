@@ -300,22 +300,31 @@ class ServiceRoutesIT {
     }
 
     @Test
-    void onlyAListedOriginCanWriteAndOnlyOnTheRestPort() throws IOException {
+    void theQdrantListAppliesOnlyToTheRestPort() throws IOException {
         String path = "/collections/none/points/delete";
         byte[] body = "{\"points\": [1]}".getBytes(StandardCharsets.UTF_8);
         Map<String, String> listed = Map.of("Origin", ORIGIN, "Sec-Fetch-Site", "cross-site");
 
+        // Without a key, 401 shows that the origin was accepted.
+        assertThat(anonymous.send("POST", path, listed, body).status()).isEqualTo(401);
         assertThat(admin.send("POST", path, listed, body).status()).isEqualTo(404);
         assertThat(
-                        admin.send("POST", path, Map.of("Origin", ORIGIN + ".example.org"), body)
+                        anonymous
+                                .send("POST", path, Map.of("Origin", ORIGIN + ".example.org"), body)
                                 .status())
                 .isEqualTo(403);
-        assertThat(
-                        node.api()
-                                .withKey(ADMIN)
-                                .send("POST", "/api/v1/ingest/raw", listed, body)
-                                .status())
+        assertThat(node.api().withKey("").send("POST", "/api/v1/ingest/raw", listed, body).status())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void aDesktopApplicationNeedsOnlyAValidKey() throws IOException {
+        String path = "/collections/none";
+        var valid = Map.of("Origin", "tauri://localhost", "api-key", ADMIN);
+        var wrong = Map.of("Origin", "tauri://localhost", "api-key", "wrong");
+
+        assertThat(anonymous.send("DELETE", path, valid, new byte[0]).status()).isEqualTo(200);
+        assertThat(anonymous.send("DELETE", path, wrong, new byte[0]).status()).isEqualTo(401);
     }
 
     @Test
