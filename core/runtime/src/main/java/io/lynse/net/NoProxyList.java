@@ -1,6 +1,5 @@
 package io.lynse.net;
 
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -41,16 +40,8 @@ final class NoProxyList {
     }
 
     private static boolean isInRange(String range, String host) {
-        String[] parts = range.split("/", 2);
         try {
-            byte[] network = InetAddress.ofLiteral(parts[0]).getAddress();
-            byte[] address = InetAddress.ofLiteral(host).getAddress();
-            int hostBits =
-                    parts.length == 1
-                            ? 0
-                            : network.length * Byte.SIZE - Integer.parseUnsignedInt(parts[1]);
-            BigInteger difference = new BigInteger(1, network).xor(new BigInteger(1, address));
-            return network.length == address.length && difference.bitLength() <= hostBits;
+            return IpRange.parse(range).contains(InetAddress.ofLiteral(host));
         } catch (IllegalArgumentException notARange) {
             return false;
         }

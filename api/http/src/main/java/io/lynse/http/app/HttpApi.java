@@ -42,6 +42,7 @@ import io.lynse.http.running.QueryRegistry;
 import io.lynse.http.running.RunningQueryBeans;
 import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.snapshot.SnapshotRoutes;
+import io.lynse.http.tomcat.ClientAddressValve;
 import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
@@ -49,6 +50,7 @@ import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
+import io.lynse.net.TrustedProxies;
 import io.lynse.objectstore.claim.ClaimedObjectStore;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.AwsHttpService;
@@ -67,6 +69,8 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -129,6 +133,8 @@ public class HttpApi {
             Map.ofEntries(
                     Map.entry("spring.threads.virtual.enabled", "true"),
                     Map.entry("server.shutdown", "graceful"),
+                    // In a pod, Spring would trust X-Forwarded-For from every private address.
+                    Map.entry("server.forward-headers-strategy", "none"),
                     Map.entry("server.tomcat.max-keep-alive-requests", "-1"),
                     // The accept backlog, subject to the kernel's limit. Tomcat's default of 100
                     // caused connection resets under bursts of clients.
@@ -254,6 +260,16 @@ public class HttpApi {
                 MemoryPlan.ofThisProcess().bytesMax(MemoryUse.LONG_URLS),
                 settings.drainTimeout(),
                 origins);
+    }
+
+    @Bean
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> trustedProxies(
+            ClientSettings settings) {
+        return factory -> {
+            if (settings.trustedProxies().isEmpty()) return;
+            factory.addEngineValves(
+                    new ClientAddressValve(new TrustedProxies(settings.trustedProxies())));
+        };
     }
 
     @Bean

@@ -242,7 +242,30 @@ public final class ElasticsearchProtocol implements ShipperProtocol {
     private Map<String, String> addresses(HttpServletRequest request) {
         ClusterIdentity cluster = identity.get();
         if (!cluster.httpAddresses().isEmpty()) return cluster.httpAddresses();
-        return Map.of(cluster.nodeName(), request.getServerName() + ":" + request.getServerPort());
+        return Map.of(cluster.nodeName(), requestedAddress(request));
+    }
+
+    /** The headers need no trusted proxy, because only their sender receives the result. */
+    private static String requestedAddress(HttpServletRequest request) {
+        String authority =
+                firstEntry(
+                        request,
+                        "X-Forwarded-Host",
+                        firstEntry(
+                                request,
+                                "Host",
+                                request.getServerName() + ":" + request.getServerPort()));
+        String host = authority.replaceFirst(":\\d+$", "");
+        if (!host.equals(authority)) return authority;
+        boolean tls =
+                firstEntry(request, "X-Forwarded-Proto", request.getScheme())
+                        .equalsIgnoreCase("https");
+        return host + ":" + firstEntry(request, "X-Forwarded-Port", tls ? "443" : "80");
+    }
+
+    private static String firstEntry(HttpServletRequest request, String header, String fallback) {
+        String value = request.getHeader(header);
+        return value == null ? fallback : value.split(",", 2)[0].strip();
     }
 
     private static void send(HttpServletResponse response, Map<String, Object> body)

@@ -3,6 +3,7 @@ package io.lynse.config.settings;
 import io.lynse.config.definition.Env;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
+import io.lynse.net.IpRange;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -22,7 +23,15 @@ public record ClientSettings(
                                     + " port, such as `https://app.example.com`. `*` allows every"
                                     + " origin.")
                 @DefaultValue
-                List<String> allowedOrigins) {
+                List<String> allowedOrigins,
+        @Env("LYNSE_TRUSTED_PROXIES")
+                @Setting(
+                        label = "CIDR",
+                        help =
+                                "IP addresses or CIDR ranges of the reverse proxies whose"
+                                    + " `X-Forwarded-For` header supplies the client's address.")
+                @DefaultValue
+                List<String> trustedProxies) {
 
     /** A browser sends an origin without a path, and without the default port of its scheme. */
     private static final Pattern ORIGIN =
@@ -32,6 +41,17 @@ public record ClientSettings(
 
     public ClientSettings {
         allowedOrigins = checkOrigins("--allowed-origins", allowedOrigins);
+        trustedProxies = trustedProxies.stream().filter(proxy -> !proxy.isEmpty()).toList();
+        for (String proxy : trustedProxies) {
+            try {
+                var _ = IpRange.parse(proxy);
+            } catch (IllegalArgumentException malformed) {
+                throw new IllegalArgumentException(
+                        "--trusted-proxies: expected an IP address or a range such as 10.0.0.0/24: "
+                                + proxy,
+                        malformed);
+            }
+        }
     }
 
     /** Validates the origins, and returns them without empty entries. */
