@@ -2,25 +2,32 @@ package io.lynse.metadata;
 
 import io.lynse.model.cluster.ShardGroupId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
- * The immutable routing table of one collection, which assigns each bucket to a shard group. It
- * uses two bytes per bucket, because thousands of collections with 4,096 buckets each must fit into
- * one image.
+ * The immutable routing table of one collection, which assigns each bucket to a shard group. A
+ * striped table stores no assignment, so its size does not depend on the number of buckets.
  */
 public final class BucketTable {
 
     private static final int GROUPS_MAX = Short.MAX_VALUE;
 
     private final List<ShardGroupId> groups;
-    private final short[] owners;
+    private final int bucketCount;
 
-    private BucketTable(List<ShardGroupId> groups, short[] owners) {
+    /** The group number of each bucket, or null if the table is striped. */
+    private final short @Nullable [] owners;
+
+    private BucketTable(List<ShardGroupId> groups, int bucketCount, short @Nullable [] owners) {
         this.groups = groups;
+        this.bucketCount = bucketCount;
         this.owners = owners;
     }
 
@@ -32,11 +39,7 @@ public final class BucketTable {
         if (bucketCount < 1) {
             throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
         }
-        var owners = new short[bucketCount];
-        for (int bucket = 0; bucket < bucketCount; bucket++) {
-            owners[bucket] = (short) (bucket % groups.size());
-        }
-        return new BucketTable(List.copyOf(groups), owners);
+        return new BucketTable(List.copyOf(groups), bucketCount, null);
     }
 
     /**
@@ -54,11 +57,20 @@ public final class BucketTable {
             owners[bucket] =
                     numbers.computeIfAbsent(groupOfBucket.get(bucket), _ -> (short) numbers.size());
         }
-        return new BucketTable(List.copyOf(numbers.keySet()), owners);
+        boolean striped =
+                IntStream.range(0, owners.length)
+                        .allMatch(bucket -> owners[bucket] == bucket % numbers.size());
+        return new BucketTable(
+                List.copyOf(numbers.keySet()), owners.length, striped ? null : owners);
+    }
+
+    /** Returns whether bucket i belongs to group i modulo the number of groups. */
+    public boolean isStriped() {
+        return owners == null;
     }
 
     public int bucketCount() {
-        return owners.length;
+        return bucketCount;
     }
 
     /** Returns the groups that own a bucket, in order of first appearance. */
@@ -67,12 +79,13 @@ public final class BucketTable {
     }
 
     public ShardGroupId groupOf(int bucket) {
-        return groups.get(owners[bucket]);
+        return groups.get(groupNumberOf(bucket));
     }
 
     /** Returns the index of the bucket's group in {@link #groups}. */
     public int groupNumberOf(int bucket) {
-        return owners[bucket];
+        Objects.checkIndex(bucket, bucketCount);
+        return owners == null ? bucket % groups.size() : owners[bucket];
     }
 
     /** Returns a view of the group name of each bucket, as JSON documents show it. */
@@ -85,7 +98,7 @@ public final class BucketTable {
 
             @Override
             public int size() {
-                return owners.length;
+                return bucketCount;
             }
         };
     }
@@ -93,17 +106,18 @@ public final class BucketTable {
     @Override
     public boolean equals(Object other) {
         return other instanceof BucketTable that
+                && bucketCount == that.bucketCount
                 && groups.equals(that.groups)
                 && Arrays.equals(owners, that.owners);
     }
 
     @Override
     public int hashCode() {
-        return 31 * groups.hashCode() + Arrays.hashCode(owners);
+        return Objects.hash(groups, bucketCount, Arrays.hashCode(owners));
     }
 
     @Override
     public String toString() {
-        return owners.length + " buckets over " + groups;
+        return bucketCount + " buckets over " + groups;
     }
 }

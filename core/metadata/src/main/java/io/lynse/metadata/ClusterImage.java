@@ -391,4 +391,11 @@ public record ClusterImage(
     public ClusterImage apply(MetadataRecord record) {
         return new ImageUpdate(this).apply(record);
     }
+
+    /** Returns the image after applying the records in order. */
+    public ClusterImage applyAll(List<MetadataRecord> records) {
+        ClusterImage next = this;
+        for (MetadataRecord record : records) next = next.apply(record);
+        return next;
+    }
 }

@@ -3,7 +3,6 @@ package io.lynse.wire;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.lynse.model.Condition;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +36,6 @@ public final class GrpcWeb {
 
     /** The header that carries the caller's timeout. */
     public static final String TIMEOUT = "grpc-timeout";
-
-    /** The same limit as for native gRPC (see shard.proto). */
-    public static final int MESSAGE_BYTES_MAX = 4 << 20;
-
-    /** What a node accepts: a message with a long filter is larger by the size of the filter. */
-    public static final int REQUEST_BYTES_MAX = MESSAGE_BYTES_MAX + Condition.UTF8_BYTES_MAX;
 
     private static final int TRAILERS = 0x80;
     private static final int HEAD_BYTES = 5;

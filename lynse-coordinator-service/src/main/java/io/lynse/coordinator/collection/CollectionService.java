@@ -16,6 +16,7 @@ import io.lynse.metadata.DefinitionRules;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MetadataRecord;
+import io.lynse.metadata.wire.MetadataSize;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionName;
@@ -614,6 +615,8 @@ public final class CollectionService {
     }
 
     private LeaderCommands.Result propose(Command command, Deadline deadline) {
+        Optional<LynseError> tooLarge = MetadataSize.growthError(authority.image(), command);
+        if (tooLarge.isPresent()) throw new LynseException(tooLarge.get());
         return commands.propose(command, deadline.atMost(PROPOSAL_TIMEOUT));
     }
 

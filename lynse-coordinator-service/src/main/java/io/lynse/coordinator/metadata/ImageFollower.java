@@ -2,9 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.metadata.MetadataRecord;
 
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,7 +26,9 @@ record ImageFollower(long position, ClusterImage image) {
                             : Optional.empty();
             case OwnerClient.Update.Changes(long from, long at, var records) -> {
                 if (at <= position) yield Optional.of(this);
-                yield from == position ? Optional.of(withRecords(at, records)) : Optional.empty();
+                yield from == position
+                        ? Optional.of(new ImageFollower(at, image.applyAll(records)))
+                        : Optional.empty();
             }
         };
     }
@@ -41,12 +41,6 @@ record ImageFollower(long position, ClusterImage image) {
         return update instanceof OwnerClient.Update.Changes(long from, long at, var _)
                 && from < position
                 && position < at;
-    }
-
-    private ImageFollower withRecords(long at, List<MetadataRecord> records) {
-        ClusterImage next = image;
-        for (MetadataRecord record : records) next = next.apply(record);
-        return new ImageFollower(at, next);
     }
 
     /** Returns the given image if it is newer, and otherwise this one. */

@@ -175,8 +175,10 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                 callAnyOwner(
                         deadline,
                         (owner, within) -> {
-                            ClusterImage before = image();
-                            OwnerClient.ReadResult held = owner.read(within);
+                            ImageFollower known = followed;
+                            ClusterImage before = known.image();
+                            OwnerClient.ReadResult held =
+                                    owner.readSince(known.position(), before, within);
                             requireSameCluster(before, held.image());
                             return new Confirmed(
                                     before,

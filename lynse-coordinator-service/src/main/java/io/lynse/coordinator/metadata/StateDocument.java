@@ -71,7 +71,7 @@ public final class StateDocument {
      * big-endian bytes, all encoded in base64. Only this form has the drop records.
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
-        Map<String, @Nullable Object> document = of(image, false);
+        Map<String, @Nullable Object> document = withoutCollections(image);
         if (image.formatLevel() > FormatLevel.VECTORS) document.put("version", VERSION_WITH_LEVEL);
         if (image.labelRoutingFromMillis() != 0)
             document.put("label_routing_from_millis", image.labelRoutingFromMillis());
@@ -92,7 +92,7 @@ public final class StateDocument {
 
     static void putCompact(Map<String, @Nullable Object> entry, BucketTable table) {
         entry.put("bucket_groups", table.groups().stream().map(ShardGroupId::value).toList());
-        if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) {
+        if (!table.isStriped()) {
             entry.put("bucket_numbers", numbers(table));
         }
     }
@@ -111,6 +111,22 @@ public final class StateDocument {
      * @param withTables whether to include the group of every bucket of each collection
      */
     public static Map<String, @Nullable Object> of(ClusterImage image, boolean withTables) {
+        Map<String, @Nullable Object> document = withoutCollections(image);
+        var collections = new TreeMap<String, Object>();
+        for (CollectionImage collection : image.visibleCollections())
+            collections.put(collection.name().toString(), collection(collection, withTables));
+        document.put("collections", collections);
+        return document;
+    }
+
+    /** Returns the document with only the number of its collections, for clients that poll. */
+    public static Map<String, @Nullable Object> summary(ClusterImage image) {
+        Map<String, @Nullable Object> document = withoutCollections(image);
+        document.put("collection_count", image.visibleCollections().size());
+        return document;
+    }
+
+    private static Map<String, @Nullable Object> withoutCollections(ClusterImage image) {
         var document = new TreeMap<String, @Nullable Object>();
         document.put("format", FORMAT);
         document.put("version", VERSION);
@@ -123,10 +139,7 @@ public final class StateDocument {
         document.put("min_active_members", image.durability().minActiveMembers());
         document.put("next_collection_id", image.nextCollectionId());
         document.put("databases", List.copyOf(image.databases()));
-        var collections = new TreeMap<String, Object>();
-        for (CollectionImage collection : image.visibleCollections())
-            collections.put(collection.name().toString(), collection(collection, withTables));
-        document.put("collections", collections);
+
         document.put(
                 "shard_groups",
                 image.groups().values().stream()

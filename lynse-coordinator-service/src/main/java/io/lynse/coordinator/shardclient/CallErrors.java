@@ -6,6 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
 import io.lynse.wire.FrameTooLargeException;
+import io.lynse.wire.MessageLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ public final class CallErrors {
     /** gRPC reports the size only in the description of the status. */
     private static final Pattern OVERSIZED_REPLY =
             Pattern.compile(
-                    "exceeds maximum size " + ShardClients.INBOUND_BYTES_MAX + ": ([0-9]{1,18})");
+                    "exceeds maximum size " + MessageLimits.REPLY_BYTES_MAX + ": ([0-9]{1,18})");
 
     enum Kind {
         WRITE,
@@ -56,7 +57,7 @@ public final class CallErrors {
                 kind == Kind.READ ? oversizedReplyBytes(status) : OptionalLong.empty();
         if (oversized.isPresent()) {
             return new LynseError.PayloadTooLarge(
-                    oversized.getAsLong(), ShardClients.INBOUND_BYTES_MAX);
+                    oversized.getAsLong(), MessageLimits.REPLY_BYTES_MAX);
         }
         String tlsFailure = TlsFailure.reasonOfCall(status);
         if (tlsFailure != null)

@@ -11,6 +11,7 @@ import io.grpc.StatusException;
 import io.lynse.tls.CertificateRejection;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
+import io.lynse.wire.MessageLimits;
 import io.lynse.wire.ScanWire;
 
 import org.jspecify.annotations.Nullable;
@@ -167,9 +168,9 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
     /** Delivers messages as the listener requests them, and returns the trailers. */
     private Frame deliverMessages(InputStream in) throws IOException, InterruptedException {
-        for (Frame next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX);
+        for (Frame next = Frame.read(in, MessageLimits.REPLY_BYTES_MAX);
                 next != null;
-                next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX)) {
+                next = Frame.read(in, MessageLimits.REPLY_BYTES_MAX)) {
             if (next.trailers()) return next;
             A message = method.parseResponse(new ByteArrayInputStream(next.bytes()));
             requested.acquire();

@@ -201,6 +201,27 @@ public final class OwnerClient {
                 () -> toReadResult(stubWith(deadline).read(ReadImageRequest.getDefaultInstance())));
     }
 
+    /**
+     * Like {@link #read}, but downloads only the changes since a known image if the owner has them.
+     *
+     * @param position the log position of the known image, or 0 if it has none
+     */
+    public ReadResult readSince(long position, ClusterImage known, Deadline deadline) {
+        var request = ReadImageRequest.newBuilder().setClusterId(known.clusterId());
+        if (position > 0)
+            request.getChangesSinceBuilder().setPosition(position).setMetaEpoch(known.metaEpoch());
+        return call(
+                CallErrors.Kind.READ,
+                () -> {
+                    ReadImageReply reply = stubWith(deadline).read(request.build());
+                    return reply.hasChanges()
+                            ? new ReadResult(
+                                    reply.getPosition(),
+                                    known.applyAll(ChangeWire.records(reply.getChanges())))
+                            : toReadResult(reply);
+                });
+    }
+
     /** Reads the image at the end of the node's own log, which may be stale or uncommitted. */
     public ReadResult readLogged(Deadline deadline) {
         var request = ReadImageRequest.newBuilder().setStale(true).setLogged(true).build();

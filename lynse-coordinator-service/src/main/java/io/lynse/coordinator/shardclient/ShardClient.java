@@ -38,8 +38,8 @@ import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErasureWire;
 import io.lynse.wire.ErrorWire;
-import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.MessageLimits;
 import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
@@ -587,7 +587,7 @@ public final class ShardClient {
                         .setFence(fence.toMessage())
                         .setClusterImage(ImageWire.image(image).toByteString())
                         .build();
-        if (request.getSerializedSize() <= GrpcWeb.MESSAGE_BYTES_MAX) return request;
+        if (request.getSerializedSize() <= MessageLimits.CHECKPOINT_BYTES_MAX) return request;
         log.atWarn()
                 .addKeyValue("bytes", request.getSerializedSize())
                 .log(

@@ -17,6 +17,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.tls.Tls;
+import io.lynse.wire.MessageLimits;
 import io.netty.channel.ChannelOption;
 
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,6 @@ import java.util.function.Predicate;
  * connection. Clients are created on first use. Thread-safe.
  */
 public final class ShardClients implements AutoCloseable {
-
-    /**
-     * Size limit for one inbound message. The HTTP layer limits k, and thus the hits in a unary
-     * response, but fields have no limit of their own.
-     */
-    static final int INBOUND_BYTES_MAX = 64 << 20;
 
     /** Short, so that calls quickly detect both that a port is closed and that it is open again. */
     private static final int CONNECT_MILLIS_MAX = 2000;
@@ -116,7 +111,8 @@ public final class ShardClients implements AutoCloseable {
                 .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
-                .maxInboundMessageSize(INBOUND_BYTES_MAX);
+                .maxInboundMessageSize(MessageLimits.REPLY_BYTES_MAX)
+                .maxInboundMetadataSize(MessageLimits.TRAILER_BYTES_MAX);
     }
 
     /** Creates clients on custom channels, for tests. */

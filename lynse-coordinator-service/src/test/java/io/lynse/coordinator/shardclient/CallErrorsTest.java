@@ -12,6 +12,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.ReasonCode;
 import io.lynse.tls.CertificateRejection;
 import io.lynse.wire.FrameTooLargeException;
+import io.lynse.wire.MessageLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,7 +107,7 @@ class CallErrorsTest {
 
     @Test
     void aReplyAboveTheMessageLimitIsTooLargeOnBothTransports() {
-        int limit = ShardClients.INBOUND_BYTES_MAX;
+        int limit = MessageLimits.REPLY_BYTES_MAX;
         Throwable grpc =
                 Status.RESOURCE_EXHAUSTED
                         .withDescription(

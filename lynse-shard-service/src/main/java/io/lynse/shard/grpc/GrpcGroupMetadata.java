@@ -17,6 +17,7 @@ import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.ProposeRequest;
+import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -107,17 +108,25 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
             // Whether it is accepted or rejected, the result is read below.
             callAnyOwner(owners, deadline, owner -> owner.propose(request));
         }
-        return callAnyOwner(owners, deadline, owner -> read(owner, clusterId)).group(group);
+        return callAnyOwner(owners, deadline, owner -> read(owner, clusterId, group));
     }
 
     /**
      * Fails like an unreachable owner if a wiped seed has formed a second cluster at the address.
      */
-    private static ClusterImage read(
-            MetadataOwnerGrpc.MetadataOwnerBlockingStub owner, String clusterId) {
-        ClusterImage image =
-                ImageWire.image(owner.read(ReadImageRequest.getDefaultInstance()).getImage());
-        if (image.clusterId().equals(clusterId)) return image;
+    private static ShardGroupImage read(
+            MetadataOwnerGrpc.MetadataOwnerBlockingStub owner,
+            String clusterId,
+            ShardGroupId group) {
+        ReadImageReply reply =
+                owner.read(
+                        ReadImageRequest.newBuilder()
+                                .setClusterId(clusterId)
+                                .setGroup(group.value())
+                                .build());
+        if (reply.hasGroup()) return ImageWire.group(reply.getGroup());
+        ClusterImage image = ImageWire.image(reply.getImage());
+        if (image.clusterId().equals(clusterId)) return image.group(group);
         throw Status.FAILED_PRECONDITION
                 .withDescription("the node stores the metadata of cluster " + image.clusterId())
                 .asRuntimeException();

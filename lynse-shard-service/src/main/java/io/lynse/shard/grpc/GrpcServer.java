@@ -28,7 +28,7 @@ import io.lynse.shard.snapshot.SnapshotLeases;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
-import io.lynse.wire.GrpcWeb;
+import io.lynse.wire.MessageLimits;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.ReplicationGrpc;
@@ -156,7 +156,7 @@ public final class GrpcServer {
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))
                 .flowControlWindow(FlowControl.WINDOW_BYTES)
-                .maxInboundMessageSize(GrpcWeb.REQUEST_BYTES_MAX)
+                .maxInboundMessageSize(MessageLimits.REQUEST_BYTES_MAX)
                 // Coordinators and other nodes send keepalive pings on idle connections.
                 .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);

@@ -17,6 +17,7 @@ import io.lynse.http.error.HttpErrors;
 import io.lynse.net.NodeHostName;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
+import io.lynse.wire.MessageLimits;
 import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.ShardGrpc;
 
@@ -178,7 +179,7 @@ public final class GrpcWebBridge extends HttpServlet {
 
     private static @Nullable Frame next(InputStream in) {
         try {
-            return Frame.read(in, GrpcWeb.REQUEST_BYTES_MAX);
+            return Frame.read(in, MessageLimits.REQUEST_BYTES_MAX);
         } catch (IOException malformed) {
             throw invalid("body", String.valueOf(malformed.getMessage()));
         }

@@ -13,6 +13,7 @@ import io.lynse.model.cluster.HostedUri;
 import io.lynse.net.FlowControl;
 import io.lynse.net.MisdirectedCalls;
 import io.lynse.tls.Tls;
+import io.lynse.wire.MessageLimits;
 import io.netty.channel.ChannelOption;
 
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,8 @@ public final class NodeChannels {
                                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                     Math.toIntExact(CONNECT_TIMEOUT.toMillis()))
                             .perRpcBufferLimit(RETRY_BUFFER_BYTES_MAX)
+                            .maxInboundMessageSize(MessageLimits.REPLY_BYTES_MAX)
+                            .maxInboundMetadataSize(MessageLimits.TRAILER_BYTES_MAX)
                             .proxyDetector(_ -> null) // Ignores https.proxyHost.
                             .flowControlWindow(FlowControl.WINDOW_BYTES)
                             .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)

@@ -162,7 +162,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
                                         request.getLogged()
                                                 ? owner.readLogged()
                                                 : owner.readLocal())
-                                : owner.read(),
+                                : owner.read(request),
                 image -> complete(call, image));
     }
 

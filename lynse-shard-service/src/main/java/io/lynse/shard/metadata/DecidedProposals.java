@@ -2,7 +2,10 @@ package io.lynse.shard.metadata;
 
 import com.google.protobuf.ByteString;
 
+import io.lynse.error.LynseError;
+import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.DecidedProposal;
+import io.lynse.wire.v1.ErrorDetail;
 import io.lynse.wire.v1.ProposeReply;
 
 import org.jspecify.annotations.Nullable;
@@ -23,8 +26,21 @@ final class DecidedProposals {
 
     record Key(ByteString proposer, long proposal) {}
 
+    /**
+     * Bounds the encoded replies. Beyond it, a large reply is discarded, but its proposal stays
+     * known.
+     */
+    static final int BYTES_MAX = 8 << 20;
+
+    private static final int SMALL_REPLY_BYTES = 512;
+    private static final ErrorDetail DISCARDED =
+            ErrorWire.detail(
+                    new LynseError.OutcomeUnknown(
+                            "the metadata change was decided, but its result is no longer cached"));
+
     private final int capacity;
     private final SequencedMap<Key, ProposeReply> replies = new LinkedHashMap<>();
+    private int bytes;
 
     /**
      * Creates an empty cache.
@@ -42,7 +58,16 @@ final class DecidedProposals {
 
     void add(Key proposal, ProposeReply reply) {
         replies.put(proposal, reply);
-        if (replies.size() > capacity) replies.pollFirstEntry();
+        bytes += reply.getSerializedSize();
+        if (replies.size() > capacity)
+            bytes -= replies.pollFirstEntry().getValue().getSerializedSize();
+        for (var oldest : replies.entrySet()) {
+            if (bytes <= BYTES_MAX) break;
+            ProposeReply large = oldest.getValue();
+            if (large.getSerializedSize() <= SMALL_REPLY_BYTES) continue;
+            oldest.setValue(large.toBuilder().setRefused(DISCARDED).build());
+            bytes -= large.getSerializedSize() - oldest.getValue().getSerializedSize();
+        }
     }
 
     /** Returns the cached replies, oldest first. */
@@ -60,6 +85,7 @@ final class DecidedProposals {
 
     void replace(List<DecidedProposal> proposals) {
         replies.clear();
+        bytes = 0;
         for (DecidedProposal proposal : proposals) {
             add(new Key(proposal.getProposerId(), proposal.getProposalId()), proposal.getReply());
         }

@@ -2,12 +2,14 @@ package io.lynse.shard.metadata;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MetadataRecord;
+import io.lynse.metadata.wire.ChangeWire;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -46,13 +48,17 @@ public final class ImageHistory {
         record FullImage(long position, ClusterImage image) implements Update {}
     }
 
-    private record Change(long position, List<MetadataRecord> records) {}
+    private record Change(long position, List<MetadataRecord> records, int bytes) {}
+
+    /** Bounds the encoded size of the retained changes, and thus of one update. */
+    static final int RETAINED_BYTES_MAX = 4 << 20;
 
     private final int capacity;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition advanced = lock.newCondition();
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private volatile PositionedImage current = new PositionedImage(0, null);
+    private int retainedBytes;
     private long discardedUpTo; // all changes after this position are in the deque
 
     /**
@@ -75,8 +81,14 @@ public final class ImageHistory {
             if (current.image() == null) {
                 discardedUpTo = position; // earlier watchers have no image to apply changes to
             } else if (!records.isEmpty()) {
-                changes.addLast(new Change(position, records));
-                if (changes.size() > capacity) discardedUpTo = changes.removeFirst().position();
+                int bytes = ChangeWire.changes(records).getSerializedSize();
+                changes.addLast(new Change(position, records, bytes));
+                retainedBytes += bytes;
+                while (changes.size() > capacity || retainedBytes > RETAINED_BYTES_MAX) {
+                    Change oldest = changes.removeFirst();
+                    retainedBytes -= oldest.bytes();
+                    discardedUpTo = oldest.position();
+                }
             }
             current = new PositionedImage(position, image);
             advanced.signalAll();
@@ -90,6 +102,7 @@ public final class ImageHistory {
         lock.lock();
         try {
             changes.clear();
+            retainedBytes = 0;
             discardedUpTo = position;
             current = new PositionedImage(position, image);
             advanced.signalAll();
@@ -117,14 +130,37 @@ public final class ImageHistory {
             if (image != null && position < discardedUpTo) {
                 return new Update.FullImage(current.position(), image);
             }
-            var records = new ArrayList<MetadataRecord>();
-            for (Change change : changes) {
-                if (change.position() > position) records.addAll(change.records());
-            }
-            return new Update.Changes(current.position(), records);
+            return changesAfter(position);
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Returns the changes since a reader's image. Returns empty if they are no longer retained, or
+     * if this log had another meta epoch at that position.
+     */
+    Optional<Update.Changes> changesSince(long position, long metaEpoch) {
+        lock.lock();
+        try {
+            ClusterImage image = current.image();
+            if (image == null || position < discardedUpTo || position > current.position())
+                return Optional.empty();
+            Update.Changes since = changesAfter(position);
+            long raised = since.records().stream().filter(MetadataRecord::raisesMetaEpoch).count();
+            return metaEpoch + raised == image.metaEpoch() ? Optional.of(since) : Optional.empty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Update.Changes changesAfter(long position) {
+        var newestFirst = new ArrayList<MetadataRecord>();
+        for (Change change : changes.reversed()) {
+            if (change.position() <= position) break;
+            newestFirst.addAll(change.records().reversed());
+        }
+        return new Update.Changes(current.position(), newestFirst.reversed());
     }
 
     private boolean hasUpdateAfter(long position) {

@@ -10,6 +10,7 @@ import io.lynse.files.PrivateFiles;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.NodeNames;
+import io.lynse.metadata.wire.MetadataSize;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.NodeId;
@@ -27,6 +28,7 @@ import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ReadImageReply;
+import io.lynse.wire.v1.ReadImageRequest;
 
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -359,6 +361,13 @@ public final class MetadataOwner implements AutoCloseable {
      */
     public CompletableFuture<ProposalResult> propose(
             byte[] proposer, long proposal, OwnerEntry entry) {
+        int bytesMax =
+                entry.hasForm() ? MetadataSize.ENTRY_BYTES_MAX : MetadataSize.COMMAND_BYTES_MAX;
+        if (entry.getSerializedSize() > bytesMax) {
+            return CompletableFuture.failedFuture(
+                    new LynseException(
+                            new LynseError.PayloadTooLarge(entry.getSerializedSize(), bytesMax)));
+        }
         RaftClientRequest request =
                 request(RaftClientRequest.writeRequestType())
                         .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(proposer)))
@@ -406,8 +415,8 @@ public final class MetadataOwner implements AutoCloseable {
      *
      * @return a future that fails with Unavailable if a quorum does not confirm the read in time
      */
-    public CompletableFuture<ReadImageReply> read() {
-        return confirmRead().thenApply(MetadataStateMachine::readReply);
+    public CompletableFuture<ReadImageReply> read(ReadImageRequest request) {
+        return confirmRead().thenApply(_ -> ImageReplies.select(history, request));
     }
 
     private CompletableFuture<ImageHistory.PositionedImage> confirmRead() {
@@ -450,7 +459,7 @@ public final class MetadataOwner implements AutoCloseable {
 
     /** Returns the local image without contacting other owners. It may be stale. */
     public ReadImageReply readLocal() {
-        return MetadataStateMachine.readReply(history.current());
+        return ImageReplies.whole(history.current());
     }
 
     /**
@@ -461,8 +470,7 @@ public final class MetadataOwner implements AutoCloseable {
         if (group().isEmpty()) return ReadImageReply.getDefaultInstance();
         if (describe().getClosed()) return readLocal();
         try {
-            return MetadataStateMachine.readReply(
-                    LogReplay.after(history.current(), division().getRaftLog()));
+            return ImageReplies.whole(LogReplay.after(history.current(), division().getRaftLog()));
         } catch (IOException | IllegalStateException unreadable) {
             throw unavailable("cannot read the Raft log: " + unreadable);
         }

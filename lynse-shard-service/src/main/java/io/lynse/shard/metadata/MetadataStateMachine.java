@@ -14,7 +14,6 @@ import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.OwnerSnapshot;
 import io.lynse.wire.v1.ProposeReply;
-import io.lynse.wire.v1.ReadImageReply;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -163,12 +162,6 @@ final class MetadataStateMachine extends BaseStateMachine {
         return out.build();
     }
 
-    static ReadImageReply readReply(ImageHistory.PositionedImage current) {
-        var out = ReadImageReply.newBuilder().setPosition(current.position());
-        if (current.image() != null) out.setImage(ImageWire.image(current.image()));
-        return out.build();
-    }
-
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         onAppend.accept(request);
@@ -246,8 +239,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 yield rejected(position, image.metaEpoch(), error);
             }
             case Decision.Accepted(List<MetadataRecord> records) -> {
-                ClusterImage next = image;
-                for (MetadataRecord record : records) next = next.apply(record);
+                ClusterImage next = image.applyAll(records);
                 history.advance(position, next, records);
                 yield accepted(position, next, records);
             }

@@ -1,5 +1,7 @@
 package io.lynse.shard.metadata;
 
+import io.lynse.metadata.wire.MetadataSize;
+
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
@@ -67,9 +69,15 @@ public record OwnerSettings(Duration electionTimeoutMin, long snapshotThreshold)
         RaftServerConfigKeys.Log.setPurgeGap(properties, 100);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, millis(0));
-        // Both must fit into the node's maximum message size of 4 MiB.
+        // Ratis has one limit for an entry and for a batch. The first entry of a restored cluster
+        // is
+        // its whole image. The count keeps batches of other entries within the message limit of
+        // older owners.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
-                properties, SizeInBytes.valueOf("2MB"));
+                properties, SizeInBytes.valueOf(MetadataSize.ENTRY_BYTES_MAX));
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 32);
+        RaftServerConfigKeys.Log.setWriteBufferSize(
+                properties, SizeInBytes.valueOf(MetadataSize.ENTRY_BYTES_MAX + 1024));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);

@@ -257,7 +257,7 @@ final class OwnerCluster implements AutoCloseable {
 
         /** Reads once without gRPC, so that a test can repeat the read within microseconds. */
         ReadImageReply readInProcess() {
-            return Objects.requireNonNull(owner).read().join();
+            return Objects.requireNonNull(owner).read(ReadImageRequest.getDefaultInstance()).join();
         }
 
         @Nullable ClusterImage readLocal() {

@@ -8,6 +8,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.task.PeriodicTask;
 import io.lynse.wire.v1.Owner;
+import io.lynse.wire.v1.ReadImageRequest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,8 @@ class ShortageRecoveryIT {
     }
 
     private static void awaitRead(MetadataOwner owner) {
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> owner.read().join());
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> owner.read(ReadImageRequest.getDefaultInstance()).join());
     }
 }

@@ -228,7 +228,7 @@ public final class ImageWire {
     static MetadataBuckets buckets(BucketTable table) {
         var out = MetadataBuckets.newBuilder().setCount(table.bucketCount());
         table.groups().forEach(group -> out.addGroups(group.value()));
-        if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) {
+        if (!table.isStriped()) {
             var numbers = ByteBuffer.allocate(table.bucketCount() * Short.BYTES);
             for (int bucket = 0; bucket < table.bucketCount(); bucket++) {
                 numbers.putShort((short) table.groupNumberOf(bucket));
@@ -262,7 +262,7 @@ public final class ImageWire {
         return BucketTable.of(byBucket);
     }
 
-    static MetadataGroup group(ShardGroupImage group) {
+    public static MetadataGroup group(ShardGroupImage group) {
         var out =
                 MetadataGroup.newBuilder()
                         .setGroup(group.id().value())
@@ -274,7 +274,7 @@ public final class ImageWire {
         return out.build();
     }
 
-    static ShardGroupImage group(MetadataGroup message) {
+    public static ShardGroupImage group(MetadataGroup message) {
         return new ShardGroupImage(
                 new ShardGroupId(message.getGroup()),
                 member(message.getPrimary()),

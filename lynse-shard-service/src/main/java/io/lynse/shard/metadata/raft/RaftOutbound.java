@@ -55,6 +55,9 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
      */
     private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
 
+    /** A larger batch gets proportionally more time. */
+    private static final int APPEND_BYTES_PER_TIMEOUT = 2 << 20;
+
     private final SharedPortRpc type;
     private final SharedPortRpc.Link link;
     private final RaftServer server;
@@ -130,7 +133,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return call(
                 append.getServerRequest(),
                 append,
-                timeoutMillis,
+                timeoutMillis * (1 + append.getSerializedSize() / APPEND_BYTES_PER_TIMEOUT),
                 RaftExchangeBlockingStub::appendEntries,
                 AppendEntriesReplyProto.parser());
     }
