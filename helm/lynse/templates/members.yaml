@@ -8,7 +8,7 @@ insist() { # Retries, because new pods must start first and a removed primary mu
   until ask "$@"; do sleep 2; done
 }
 members() { # members PREFIX: prints the pods of one StatefulSet that are cluster members.
-  until known=$(ask '/cluster_info?tables=false'); do sleep 2; done
+  until known=$(ask '/cluster_info?tables=false&collections=false'); do sleep 2; done
   # Status messages can repeat an address.
   echo "$known" | grep -o "\"$1-[0-9]*\.{{ $full }}-shards\.[^\" ]*\"" | tr -d '"' | sort -u
 }

@@ -33,16 +33,15 @@ final class ClusterInfo {
     private ClusterInfo() {}
 
     /**
-     * Builds the response.
+     * Adds the status to the image's document, and returns that document.
      *
      * @param metadataProblems current problems with the metadata owners
      */
     static Map<String, @Nullable Object> of(
+            Map<String, @Nullable Object> document,
             ClusterImage image,
             ClusterHealth health,
-            List<Problem> metadataProblems,
-            boolean withTables) {
-        Map<String, @Nullable Object> document = StateDocument.of(image, withTables);
+            List<Problem> metadataProblems) {
         var groups = new ArrayList<Map<String, @Nullable Object>>();
         for (ShardGroupImage group : image.groups().values()) {
             groups.add(group(group, image.durability(), health));

@@ -6,6 +6,7 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
+import io.lynse.coordinator.metadata.StateDocument;
 import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
@@ -13,6 +14,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.MemoryPool;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -55,8 +57,12 @@ final class ClusterStatusController {
     @RoutePolicy(
             access = Access.READ,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE})
-    Map<String, Object> clusterInfo(@RequestParam(defaultValue = "true") boolean tables) {
-        return success(ClusterInfo.of(authority.image(), health, metadataProblems(), tables));
+    Map<String, Object> clusterInfo(
+            @RequestParam(defaultValue = "true") boolean tables,
+            @RequestParam(defaultValue = "true") boolean collections) {
+        ClusterImage image = authority.image();
+        var document = collections ? StateDocument.of(image, tables) : StateDocument.summary(image);
+        return success(ClusterInfo.of(document, image, health, metadataProblems()));
     }
 
     List<Problem> metadataProblems() {

@@ -137,6 +137,14 @@ class CoordinatorNodeIT {
     }
 
     @Test
+    void clusterInfoCanCountTheCollectionsInsteadOfListingThem() {
+        JsonNode params = get("/cluster_info?collections=false", "sesame").at("/params");
+        assertThat(params.has("collections")).isFalse();
+        assertThat(params.path("collection_count").asInt(-1))
+                .isEqualTo(get("/cluster_info", "sesame").at("/params/collections").size());
+    }
+
+    @Test
     void clusterInfoShowsMetadataNodesAndDegradedReasons() {
         JsonNode params = get("/cluster_info?tables=false", "sesame").at("/params");
         assertThat(params.at("/format").asString()).isEqualTo("lynsedb-cluster-state");

@@ -119,7 +119,8 @@ final class ReplicationFactorChange {
     }
 
     private String explainMissingRoute() {
-        JsonNode cluster = client.getIfPresent("/cluster_info").path("params");
+        JsonNode cluster =
+                client.getIfPresent("/cluster_info?tables=false&collections=false").path("params");
         if (cluster.has("topology")) {
             JsonNode leader = client.getIfPresent("/coordinator_status").at("/params/leader");
             return "%s or the leader %s runs a version without changes of the replication factor; upgrade every node"

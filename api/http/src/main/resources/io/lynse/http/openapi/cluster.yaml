@@ -196,7 +196,9 @@ Cluster:
   routes:
     GET /cluster_info:
       summary: Read the metadata and the health of every shard group
-      query: {tables: {<<: *on, description: Includes each collection's bucket_to_group.}}
+      query:
+        tables: {<<: *on, description: Includes each collection's bucket_to_group.}
+        collections: {<<: *on, description: Lists the collections instead of counting them.}
       params:
         <<: *problems
         cluster_id: string
@@ -204,7 +206,8 @@ Cluster:
         bucket_count: integer
         min_active_members: integer
         databases: [string]
-        collections: {type: object, additionalProperties: object}
+        collections~: {type: object, additionalProperties: object}
+        collection_count~: integer
         shard_groups:
           - {name: string, primary: string, primary_epoch: integer, leads: boolean, reason_code: string,
              replicas: [{uri: string, state: string}], nodes: [{uri: string, state: string, lag~: integer|null}]}

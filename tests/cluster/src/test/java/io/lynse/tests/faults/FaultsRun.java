@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * Checks that no acknowledged write is lost under any fault. {@code -Dlynse.runs=N} performs N runs
  * of {@code -Dlynse.seconds=60} each, with consecutive seeds starting at {@code -Dlynse.seed=S}.
  *
- * <p>The runs share one cluster, so each run also verifies the data of the earlier ones. After a
- * failed run, the next one starts a new cluster. A seed determines the faults but not the timing.
- * Logs and the fault history are kept in {@code target/processes/faults-SEED}, named after the
- * cluster's first run.
+ * <p>The runs share one cluster, whose metadata has the maximum size. Each run also verifies the
+ * data of the earlier ones. After a failed run, the next one starts a new cluster. A seed
+ * determines the faults but not the timing. Logs and the fault history are kept in {@code
+ * target/processes/faults-SEED}, named after the cluster's first run.
  */
 class FaultsRun {
 
@@ -59,6 +59,7 @@ class FaultsRun {
                             .isEmpty();
                 }
                 cluster.start();
+                FullMetadata.fill(cluster.leader().node().api());
                 boolean lastPassed = true;
                 for (; lastPassed && seed < FIRST_SEED + RUNS; seed++) {
                     lastPassed = passes(environment, cluster, seed, directory);

@@ -197,7 +197,7 @@ final class LiveCluster implements AutoCloseable {
     }
 
     private List<JsonNode> groups(Function<JsonNode, List<JsonNode>> uris) {
-        return fetchFromAnyCoordinator("/cluster_info?tables=false")
+        return fetchFromAnyCoordinator("/cluster_info?tables=false&collections=false")
                 .path("shard_groups")
                 .valueStream()
                 .flatMap(group -> uris.apply(group).stream())
@@ -242,7 +242,7 @@ final class LiveCluster implements AutoCloseable {
         var healthProblems = new ArrayList<String>();
         for (Member coordinator : coordinators) {
             JsonNode info =
-                    fetchStatus(coordinator, "/cluster_info?tables=false")
+                    fetchStatus(coordinator, "/cluster_info?tables=false&collections=false")
                             .orElse(MissingNode.getInstance());
             if (info.isMissingNode()) {
                 healthProblems.add(coordinator.node().name() + " does not respond");

@@ -131,7 +131,7 @@ final class StatusScreen {
         String data =
                 snapshot.isStandalone()
                         ? "collections and log streams: " + status.path("index_count").asLong(0)
-                        : "collections: " + snapshot.info().path("collections").size();
+                        : "collections: " + snapshot.collectionCount();
         long events = status.at("/events/total").asLong(0);
         lines.add(events == 0 ? data : data + ", log events: " + events);
         return lines;

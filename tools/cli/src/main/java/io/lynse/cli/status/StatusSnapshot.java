@@ -40,7 +40,8 @@ record StatusSnapshot(
 
     static StatusSnapshot fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
-        JsonNode info = client.getIfPresent("/cluster_info?tables=false").path("params");
+        JsonNode info =
+                client.getIfPresent("/cluster_info?tables=false&collections=false").path("params");
         JsonNode status = client.clusterStatus().orElse(missing);
         if (!info.isObject() && !status.isObject()) {
             throw new CommandFailedException(
@@ -290,7 +291,7 @@ record StatusSnapshot(
         json.putArray("reshard_suggestions")
                 .addAll(status.path("reshard_suggestions").valueStream().toList());
         json.putArray("index_builds").addAll(indexBuilds);
-        json.put("collection_count", isStandalone() ? null : info.path("collections").size());
+        json.put("collection_count", isStandalone() ? null : collectionCount());
         for (String key :
                 List.of(
                         "replication_factor",
@@ -315,5 +316,10 @@ record StatusSnapshot(
                 .map(node -> node.path("id").asString(memberUri))
                 .findFirst()
                 .orElse(memberUri);
+    }
+
+    /** Servers up to release 0.6.0 list the collections instead of counting them. */
+    int collectionCount() {
+        return info.path("collection_count").asInt(info.path("collections").size());
     }
 }

@@ -21,7 +21,7 @@ export async function loadCluster(signal) {
     const { version } = (await get('/health', {}, signal)).data;
     return { status, ...clusterOf(status, null, version) };
   }
-  const info = (await get('/cluster_info', { tables: 'false' }, signal)).params;
+  const info = (await get('/cluster_info', { tables: 'false', collections: 'false' }, signal)).params;
   return { status, ...clusterOf(status, info, null) };
 }
 
