@@ -14,7 +14,6 @@ import io.lynse.memory.RequestMemory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.ObjIntConsumer;
 
 /**
  * Parses messages within a request's memory budget. Two bytes can become an object on the heap, so
@@ -25,6 +24,15 @@ public final class ProtobufMessages {
     private static final int NUMBER_BYTES = 16;
     private static final int DEPTH_MAX = 100; // protobuf's own limit
 
+    /** Receives what a message's type does not define. A method may throw to refuse the message. */
+    public interface UnknownParts {
+        /** Receives the enclosing type and the number of a field, unless the number is reserved. */
+        default void onField(Descriptor type, int number) {}
+
+        /** Receives a value of an enum field that is not packed. */
+        default void onEnumValue(FieldDescriptor field, int number) {}
+    }
+
     private ProtobufMessages() {}
 
     /**
@@ -33,22 +41,15 @@ public final class ProtobufMessages {
      * @throws HttpRejection with status 400 if the message is malformed
      */
     public static Message parse(Message prototype, ByteBuffer bytes, RequestMemory memory) {
-        return parse(prototype, bytes, memory, (_, _) -> {});
+        return parse(prototype, bytes, memory, new UnknownParts() {});
     }
 
-    /**
-     * Parses a message, and reports the enclosing type and the number of each unknown field.
-     *
-     * @param onUnknown may throw to refuse the message. Reserved numbers are not reported.
-     */
+    /** Parses a message, and reports its unknown fields and enum values. */
     public static Message parse(
-            Message prototype,
-            ByteBuffer bytes,
-            RequestMemory memory,
-            ObjIntConsumer<Descriptor> onUnknown) {
+            Message prototype, ByteBuffer bytes, RequestMemory memory, UnknownParts unknown) {
         Descriptor type = prototype.getDescriptorForType();
         try {
-            memory.countHeap(heapBytes(type, CodedInputStream.newInstance(bytes), 0, onUnknown));
+            memory.countHeap(heapBytes(type, CodedInputStream.newInstance(bytes), 0, unknown));
             return DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes);
         } catch (IOException malformed) {
             throw new HttpRejection(
@@ -59,7 +60,7 @@ public final class ProtobufMessages {
     }
 
     private static long heapBytes(
-            Descriptor type, CodedInputStream in, int depth, ObjIntConsumer<Descriptor> onUnknown)
+            Descriptor type, CodedInputStream in, int depth, UnknownParts unknown)
             throws IOException {
         if (depth > DEPTH_MAX) {
             throw new InvalidProtocolBufferException(
@@ -69,7 +70,16 @@ public final class ProtobufMessages {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             int number = WireFormat.getTagFieldNumber(tag);
             FieldDescriptor field = type.findFieldByNumber(number);
-            if (field == null && !type.isReservedNumber(number)) onUnknown.accept(type, number);
+            if (field == null && !type.isReservedNumber(number)) unknown.onField(type, number);
+            if (field != null
+                    && field.getType() == FieldDescriptor.Type.ENUM
+                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT) {
+                int value = in.readEnum();
+                if (field.getEnumType().findValueByNumber(value) == null)
+                    unknown.onEnumValue(field, value);
+                total += NUMBER_BYTES;
+                continue;
+            }
             if (field == null
                     || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 if (!in.skipField(tag)) throw new InvalidProtocolBufferException("invalid tag");
@@ -79,7 +89,7 @@ public final class ProtobufMessages {
             int length = in.readRawVarint32();
             if (field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = in.pushLimit(length);
-                total += heapBytes(field.getMessageType(), in, depth + 1, onUnknown);
+                total += heapBytes(field.getMessageType(), in, depth + 1, unknown);
                 in.popLimit(outer);
             } else {
                 in.skipRawBytes(length);

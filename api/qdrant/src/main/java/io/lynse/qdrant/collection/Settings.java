@@ -8,6 +8,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.IndexProperties;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.qdrant.model.UnknownEnums;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
@@ -124,7 +125,7 @@ record Settings(SortedMap<String, String> properties) {
         return Base64.getEncoder().encodeToString(value.toByteArray());
     }
 
-    private <T> SortedMap<String, T> all(String prefix, Parser<T> parser) {
+    private <T extends Message> SortedMap<String, T> all(String prefix, Parser<T> parser) {
         var values = new TreeMap<String, T>();
         properties.forEach(
                 (key, value) -> {
@@ -134,9 +135,10 @@ record Settings(SortedMap<String, String> properties) {
         return values;
     }
 
-    static <T> T decode(Parser<T> parser, String key, String value) {
+    /** Releases up to 0.6.0 stored unknown enum values, and treated them as the default. */
+    static <T extends Message> T decode(Parser<T> parser, String key, String value) {
         try {
-            return parser.parseFrom(Base64.getDecoder().decode(value));
+            return UnknownEnums.clear(parser.parseFrom(Base64.getDecoder().decode(value)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
             throw new LynseException(
                     new LynseError.Internal("the collection property " + key + " is malformed"),

@@ -7,12 +7,16 @@ import com.google.protobuf.Message;
 
 import io.lynse.http.codec.JsonOut;
 import io.lynse.qdrant.model.JsonValues;
+import io.qdrant.client.grpc.Collections.BinaryQuantizationQueryEncoding;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.CollectionParams;
 import io.qdrant.client.grpc.Collections.MaxOptimizationThreads;
 import io.qdrant.client.grpc.Collections.OptimizerStatus;
 import io.qdrant.client.grpc.Collections.PayloadIndexParams;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
+import io.qdrant.client.grpc.Collections.QuantizationConfig;
+import io.qdrant.client.grpc.Collections.QuantizationType;
+import io.qdrant.client.grpc.Collections.ScalarQuantization;
 import io.qdrant.client.grpc.Collections.StemmingAlgorithm;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.JsonWithInt.Value;
@@ -234,6 +238,10 @@ final class ResponseWriter {
                             stemmer.hasSnowball() ? "\"type\":\"snowball\"" : "\"type\":\"none\"");
             case PayloadIndexParams params -> indexParams(params);
             case PayloadSchemaInfo index -> object(index, index.hasPoints() ? "" : "\"points\":0");
+            // Clients require the type, which a gRPC request can omit.
+            case ScalarQuantization scalar ->
+                    object(scalar.toBuilder().setType(QuantizationType.Int8).build(), "");
+            case QuantizationConfig config when config.getAllFields().isEmpty() -> out.raw("null");
             case CollectionConfig config ->
                     object(
                             config,
@@ -297,9 +305,12 @@ final class ResponseWriter {
             return message.getRepeatedFieldCount(field) == 0
                     && (member.key().equals("warnings") || member.key().equals("metadata"));
         }
-        return (field.hasPresence() && !message.hasField(field))
-                || (message.getField(field) instanceof EnumValueDescriptor value
-                        && JsonMapping.name(value).isEmpty());
+        if (field.hasPresence() && !message.hasField(field)) return true;
+        return switch (message.getField(field)) {
+            case EnumValueDescriptor value -> JsonMapping.name(value).isEmpty();
+            case BinaryQuantizationQueryEncoding encoding -> !encoding.hasSetting();
+            default -> false;
+        };
     }
 
     private void field(Message message, FieldDescriptor field) {

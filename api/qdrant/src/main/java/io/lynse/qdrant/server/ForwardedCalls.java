@@ -12,7 +12,6 @@ import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.grpc.ProtobufMessages;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
@@ -82,7 +81,7 @@ final class ForwardedCalls {
         RequestMemory memory = BodyFilter.memory(in);
         ByteBuffer body =
                 BinaryRequest.readAll(in.getInputStream(), in.getContentLengthLong(), memory);
-        Message request = ProtobufMessages.parse(operation.prototype(), body, memory);
+        Message request = RequestParser.parseForwarded(operation.prototype(), body, memory);
         var call =
                 new Call(
                         Names.database(parameters.text("database")),

@@ -1,6 +1,5 @@
 package io.lynse.qdrant.server;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -12,7 +11,6 @@ import grpc.health.v1.HealthCheck.HealthCheckResponse.ServingStatus;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.grpc.GrpcRequests;
 import io.lynse.http.grpc.GrpcResponses;
-import io.lynse.http.grpc.ProtobufMessages;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
@@ -21,8 +19,6 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.qdrant.api.Operation;
-import io.lynse.qdrant.model.QdrantErrors;
-import io.lynse.qdrant.snapshot.Snapshots;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -118,20 +114,9 @@ final class GrpcPort extends QdrantPort {
         Message message =
                 prototype instanceof Empty
                         ? prototype
-                        : ProtobufMessages.parse(prototype, bytes, memory, GrpcPort::refuseField);
+                        : RequestParser.parseFromClient(prototype, bytes, memory);
         memory.free(bytes);
         return message;
-    }
-
-    /** Without a field of a newer client, a request could mean something else. */
-    private static void refuseField(Descriptor type, int number) {
-        if (Snapshots.isWaitField(type, number)) return;
-        throw QdrantErrors.unsupported(
-                "field "
-                        + number
-                        + " of the message "
-                        + type.getFullName()
-                        + ", which is newer than Qdrant 1.19");
     }
 
     private static Message withTime(Message response, double seconds) {
