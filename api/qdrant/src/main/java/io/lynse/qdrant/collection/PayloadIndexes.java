@@ -38,6 +38,9 @@ public final class PayloadIndexes {
     private static final ExponentialBackoff POLLS =
             new ExponentialBackoff(Duration.ofMillis(10), Duration.ofMillis(250));
 
+    /** Qdrant's Python client times out after 5 seconds, and does not send that limit over REST. */
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(3);
+
     private final Backend backend;
     private final RouteContext context;
     private final Schemas schemas;
@@ -49,6 +52,7 @@ public final class PayloadIndexes {
     }
 
     public PointsOperationResponse create(CreateFieldIndexCollection request, Call call) {
+        Deadline wait = waitDeadline(request, call.deadline());
         Schema schema = schemas.load(request.getCollectionName(), call);
         String _ = PayloadPath.normalize("field_name", request.getFieldName());
         PayloadSchemaInfo index = definition(request);
@@ -60,15 +64,19 @@ public final class PayloadIndexes {
                             List.of(),
                             call.deadline());
             context.audit("create_payload_index", schema.name());
+            if (request.getWait()) awaitBuild(schema, wait);
         }
-        if (request.getWait()) awaitBuild(schema, call);
         return Completed.RESPONSE;
     }
 
+    /** Returns the end of the wait, which leaves time for the response to reach the client. */
+    private static Deadline waitDeadline(CreateFieldIndexCollection request, Deadline deadline) {
+        Deadline wait = deadline.atMost(Duration.ofNanos(deadline.remainingNanos() / 5 * 4));
+        return request.hasTimeout() ? wait : wait.atMost(DEFAULT_WAIT);
+    }
+
     /** Waits for the field indexes. The declaration is stored, so no outcome here is an error. */
-    private void awaitBuild(Schema schema, Call call) {
-        // The response must arrive before the deadline.
-        Deadline wait = Deadline.after(Duration.ofNanos(call.deadline().remainingNanos() / 5 * 4));
+    private void awaitBuild(Schema schema, Deadline wait) {
         try {
             for (int polls = 1; !wait.passed(); polls++) {
                 CollectionPart progress = backend.reads().indexProgress(schema.name(), wait);

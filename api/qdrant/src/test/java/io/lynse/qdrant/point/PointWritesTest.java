@@ -6,16 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.TextFormat;
 
 import io.lynse.backend.Backend;
-import io.lynse.backend.BlobOperations;
-import io.lynse.backend.CatalogOperations;
-import io.lynse.backend.FilterOperations;
-import io.lynse.backend.MaintenanceOperations;
-import io.lynse.backend.ReadOperations;
-import io.lynse.backend.SearchOperations;
-import io.lynse.backend.TextOperations;
-import io.lynse.backend.ValueOperations;
-import io.lynse.backend.VectorFieldOperations;
-import io.lynse.backend.WriteOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.TestCallers;
@@ -34,11 +24,11 @@ import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
+import io.lynse.qdrant.model.FakeBackend;
 import io.qdrant.client.grpc.Points.UpdateBatchPoints;
 
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -102,18 +92,7 @@ class PointWritesTest {
     }
 
     private void run(String operations) throws TextFormat.ParseException {
-        var backend =
-                new Backend(
-                        fake(CatalogOperations.class),
-                        fake(WriteOperations.class),
-                        fake(SearchOperations.class),
-                        fake(ReadOperations.class),
-                        fake(MaintenanceOperations.class),
-                        fake(VectorFieldOperations.class),
-                        fake(TextOperations.class),
-                        fake(BlobOperations.class),
-                        fake(FilterOperations.class),
-                        fake(ValueOperations.class));
+        Backend backend = FakeBackend.of(this::respond);
         try (RequestMemory memory = RequestMemory.unbounded()) {
             var request =
                     TextFormat.parse("collection_name:'c' " + operations, UpdateBatchPoints.class);
@@ -126,14 +105,6 @@ class PointWritesTest {
             var points = new PointWrites(backend, new Limits(0, 3), new Schemas(backend), false);
             TestCallers.unrestricted().run(() -> points.batch(request, call));
         }
-    }
-
-    private <T> T fake(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(
-                        type.getClassLoader(),
-                        new Class<?>[] {type},
-                        (_, method, _) -> respond(method.getName())));
     }
 
     private Object respond(String method) {

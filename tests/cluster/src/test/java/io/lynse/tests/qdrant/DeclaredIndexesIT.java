@@ -200,7 +200,7 @@ class DeclaredIndexesIT {
         send(
                         rest,
                         "PUT",
-                        PATH + "/index?wait=true",
+                        PATH + "/index?wait=true&timeout=300",
                         "{'field_name': 'tenant', 'field_schema': 'keyword'}")
                 .orFail("create the index");
     }
