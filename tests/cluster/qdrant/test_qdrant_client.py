@@ -394,3 +394,15 @@ def test_deprecated_routes_answer_like_queries(cluster: Cluster, name: str, rout
     found_groups = post("/groups", body | {"group_by": "author", "group_size": 2})["groups"]
     expected_groups = [(group.id, [(point.id, point.score) for point in group.hits]) for group in groups]
     assert_same([(group["id"], scores(group["hits"])) for group in found_groups], expected_groups, "groups")
+
+
+def test_no_strict_mode_setting_of_the_client_is_dropped(lynse: Remote, name: str) -> None:
+    settings: dict[str, Any] = dict.fromkeys(m.StrictModeConfig.model_fields, 1)  # also a valid boolean
+    settings |= {"multivector_config": {"a": {"max_vectors": 1}}, "sparse_config": {"b": {"max_length": 1}}}
+    del settings["max_resident_memory_percent"]  # refused by name
+    client = lynse.client()
+    client.create_collection(name, {}, strict_mode_config=m.StrictModeConfig(**settings))
+
+    stored = client.get_collection(name).config.strict_mode_config
+    assert stored is not None
+    assert stored.model_dump(exclude_none=True) == settings

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 
 import io.lynse.http.error.ErrorCodes;
@@ -31,6 +32,13 @@ public final class ProtobufMessages {
 
         /** Receives a value of an enum field that is not packed. */
         default void onEnumValue(FieldDescriptor field, int number) {}
+
+        /**
+         * Returns whether the message keeps its unknown fields. Is called after the other methods.
+         */
+        default boolean keepsFields() {
+            return false;
+        }
     }
 
     private ProtobufMessages() {}
@@ -50,7 +58,13 @@ public final class ProtobufMessages {
         Descriptor type = prototype.getDescriptorForType();
         try {
             memory.countHeap(heapBytes(type, CodedInputStream.newInstance(bytes), 0, unknown));
-            return DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes);
+            Parser<? extends Message> parser = prototype.getParserForType();
+            Message known = DiscardUnknownFieldsParser.wrap(parser).parseFrom(bytes);
+            if (!unknown.keepsFields()) return known;
+            // The first pass does not count the objects within unknown fields.
+            long unknownBytes = Math.max(0, bytes.remaining() - known.getSerializedSize());
+            memory.countHeap(unknownBytes * OBJECT_BYTES);
+            return parser.parseFrom(bytes);
         } catch (IOException malformed) {
             throw new HttpRejection(
                     400,

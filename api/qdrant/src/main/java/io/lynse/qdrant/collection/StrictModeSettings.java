@@ -7,6 +7,7 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.model.CollectionName;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.HnswConfigDiff;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
@@ -71,7 +72,11 @@ public final class StrictModeSettings {
         StrictModeConfig.Builder limits = before.toBuilder();
         if (change.hasSparseConfig()) limits.clearSparseConfig();
         if (change.hasMultivectorConfig()) limits.clearMultivectorConfig();
-        return limits.mergeFrom(change).build();
+        limits.mergeFrom(change);
+        // A merge appends the values of an unknown field, so the stored setting would keep growing.
+        if (TenantFilterSetting.isSet(limits))
+            TenantFilterSetting.set(limits, TenantFilterSetting.isRequired(limits));
+        return limits.build();
     }
 
     static void check(StrictModeConfig limits) {

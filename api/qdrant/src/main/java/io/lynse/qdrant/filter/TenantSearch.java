@@ -27,13 +27,17 @@ public final class TenantSearch {
 
     /** Sets {@code exact} in each stage that its own filter or an outer one limits to tenants. */
     public static PrefetchQuery apply(PrefetchQuery query, Schema schema) {
-        Set<String> paths =
-                schema.payloadIndexes().entrySet().stream()
-                        .filter(index -> isTenant(index.getValue().getParams()))
-                        .map(Map.Entry::getKey)
-                        .map(key -> PayloadPath.normalize("field_name", key))
-                        .collect(Collectors.toSet());
+        Set<String> paths = tenantPaths(schema);
         return paths.isEmpty() ? query : new TenantSearch(paths).apply(query, false);
+    }
+
+    /** Returns the normalized paths of the payload indexes that have {@code is_tenant}. */
+    public static Set<String> tenantPaths(Schema schema) {
+        return schema.payloadIndexes().entrySet().stream()
+                .filter(index -> isTenant(index.getValue().getParams()))
+                .map(Map.Entry::getKey)
+                .map(key -> PayloadPath.normalize("field_name", key))
+                .collect(Collectors.toSet());
     }
 
     private static boolean isTenant(PayloadIndexParams params) {

@@ -3,6 +3,7 @@ package io.lynse.qdrant.rest;
 import com.google.protobuf.Message;
 
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.Disabled;
 import io.qdrant.client.grpc.Collections.DisabledStemmer;
@@ -12,6 +13,7 @@ import io.qdrant.client.grpc.Collections.MaxOptimizationThreads;
 import io.qdrant.client.grpc.Collections.QuantizationConfigDiff;
 import io.qdrant.client.grpc.Collections.StemmingAlgorithm;
 import io.qdrant.client.grpc.Collections.StopwordsSet;
+import io.qdrant.client.grpc.Collections.StrictModeConfig;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
 import io.qdrant.client.grpc.Collections.TokenizerType;
 import io.qdrant.client.grpc.Collections.VectorsConfig;
@@ -42,6 +44,11 @@ final class ConfigReader {
                     diff.setDisabled(Disabled.getDefaultInstance());
             case MaxOptimizationThreads.Builder threads ->
                     RequestReader.set(threads, json.isString() ? "setting" : "value", json);
+            case StrictModeConfig.Builder limits -> {
+                RequestReader.members(limits, json);
+                if (json.has(TenantFilterSetting.KEY))
+                    TenantFilterSetting.set(limits, json.get(TenantFilterSetting.KEY).bool());
+            }
             case CreateFieldIndexCollection.Builder index -> index(index, json);
             case KeywordIndexParams.Builder keyword -> {
                 RequestReader.members(keyword, json);

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 
 import io.lynse.http.codec.JsonOut;
 import io.lynse.qdrant.model.JsonValues;
+import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.BinaryQuantizationQueryEncoding;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.CollectionParams;
@@ -18,6 +19,7 @@ import io.qdrant.client.grpc.Collections.QuantizationConfig;
 import io.qdrant.client.grpc.Collections.QuantizationType;
 import io.qdrant.client.grpc.Collections.ScalarQuantization;
 import io.qdrant.client.grpc.Collections.StemmingAlgorithm;
+import io.qdrant.client.grpc.Collections.StrictModeConfig;
 import io.qdrant.client.grpc.Common.PointId;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points.BatchResult;
@@ -242,6 +244,13 @@ final class ResponseWriter {
             case ScalarQuantization scalar ->
                     object(scalar.toBuilder().setType(QuantizationType.Int8).build(), "");
             case QuantizationConfig config when config.getAllFields().isEmpty() -> out.raw("null");
+            case StrictModeConfig limits when TenantFilterSetting.isSet(limits) ->
+                    object(
+                            limits,
+                            "\"%s\":%s"
+                                    .formatted(
+                                            TenantFilterSetting.KEY,
+                                            TenantFilterSetting.isRequired(limits)));
             case CollectionConfig config ->
                     object(
                             config,

@@ -9,6 +9,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.grpc.ProtobufMessages;
 import io.lynse.memory.RequestMemory;
 import io.lynse.qdrant.model.QdrantErrors;
+import io.lynse.qdrant.model.TenantFilterSetting;
 import io.lynse.qdrant.model.UnknownEnums;
 import io.lynse.qdrant.snapshot.Snapshots;
 import io.qdrant.client.grpc.Collections.Datatype;
@@ -34,6 +35,7 @@ final class RequestParser implements ProtobufMessages.UnknownParts {
 
     private final boolean isForwarded;
     private boolean hasReplaceableValue;
+    private boolean hasTenantFilterSetting;
 
     private RequestParser(boolean isForwarded) {
         this.isForwarded = isForwarded;
@@ -55,8 +57,16 @@ final class RequestParser implements ProtobufMessages.UnknownParts {
 
     @Override
     public void onField(Descriptor type, int number) {
-        if (isForwarded || Snapshots.isWaitField(type, number)) return;
-        throw newer("field " + number + " of the message " + type.getFullName());
+        if (TenantFilterSetting.isField(type, number)) {
+            hasTenantFilterSetting = true;
+        } else if (!isForwarded && !Snapshots.isWaitField(type, number)) {
+            throw newer("field " + number + " of the message " + type.getFullName());
+        }
+    }
+
+    @Override
+    public boolean keepsFields() {
+        return hasTenantFilterSetting;
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import io.lynse.qdrant.model.Schema;
+import io.lynse.qdrant.model.TenantFilterSetting;
 import io.lynse.qdrant.model.VectorSpace;
 import io.qdrant.client.grpc.Collections.HnswConfigDiff;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
@@ -49,6 +50,7 @@ final class RequestChecks {
                 Reads.batchOf(request).size(),
                 limits.hasSearchMaxBatchsize(),
                 limits.getSearchMaxBatchsize());
+        if (TenantFilterSetting.isRequired(limits)) new TenantFilterCheck(schema).check(request);
         Reads.of(request).forEach(this::check);
         Write.of(request).forEach(this::check);
         if (request instanceof CreateFieldIndexCollection index)

@@ -3,7 +3,7 @@ package io.lynse.qdrant.strict;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.qdrant.model.QdrantErrors;
 
-/** Creates the errors of strict mode. Their texts are Qdrant's, because clients search them. */
+/** Creates the errors of strict mode. Most texts are Qdrant's, because clients search them. */
 final class Violations {
     private Violations() {}
 

@@ -412,7 +412,16 @@ class QdrantPortsIT {
         await().atMost(Server.TIMEOUT).until(() -> standby.get("/readyz").status() == 200);
         assertError(403, send(standby, WRITE, "PUT", "/collections/one", DEFINITION));
         send(standby, ADMIN, "PUT", "/collections/one", DEFINITION).orFail("create");
-        send(standby, READ, "GET", "/collections/one", "").orFail("describe");
+        String newerSetting = "{\"require_tenant_filter\":true}";
+        send(
+                        standby,
+                        ADMIN,
+                        "PATCH",
+                        "/collections/one",
+                        "{\"strict_mode_config\":" + newerSetting + "}")
+                .orFail("update");
+        assertThat(send(standby, READ, "GET", "/collections/one", "").orFail("describe").text())
+                .contains(newerSetting);
         assertError(409, send(standby, ADMIN, "PUT", "/collections/one", DEFINITION));
         send(
                         standby,

@@ -83,7 +83,7 @@ class UnknownEnumsIT {
                         "PUT",
                         path,
                         "{'vectors': {'a': {'size': 1, 'distance': 'Dot'}, 'b': {'size': 1,"
-                            + " 'distance': 'Dot'}}}")
+                                + " 'distance': 'Dot'}}}")
                 .orFail("create");
         VectorParams.Builder scalar = vector().setDatatypeValue(TURBO8).setMemoryValue(UNASSIGNED);
         scalar.getQuantizationConfigBuilder().getScalarBuilder().setTypeValue(UNASSIGNED);
@@ -120,7 +120,7 @@ class UnknownEnumsIT {
                         "PATCH",
                         path,
                         "{'vectors': {'a': {'hnsw_config': {'m': 8}}}, 'sparse_vectors': {'s':"
-                            + " {'modifier': 'idf'}}}")
+                                + " {'modifier': 'idf'}}}")
                 .orFail("update");
         assertThat(params("enum-stored")).contains("'m':8", "'modifier':'idf'");
     }
