@@ -12,6 +12,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.wire.v1.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tests graphs that are searched in their files, with enough dimensions for one-bit codes. */
 class MappedGraphsIT {
@@ -108,6 +112,33 @@ class MappedGraphsIT {
                         .isGreaterThanOrEqualTo(0.95);
             }
             assertThat(test.engine().indexBuilds().started()).isOne();
+        }
+    }
+
+    @Test
+    void graphFilesObeyTheConfiguredWatermarks() throws IOException {
+        CollectionId id;
+        try (var test = new TestEngine(directory)) {
+            id = test.create("c", DIMENSION, ElementType.FLOAT32);
+            add(test, id, 0, HardData.CLUSTERS);
+            test.setIndex(id, "HNSW-L2", 16, 32);
+            test.engine().indexBuilt(id).join();
+        }
+        Files.delete(graphFiles().getFirst());
+        var aboveAnyDisk = new Watermarks(1L << 60, 1L << 60);
+        try (var test =
+                new TestEngine(
+                        EngineSettings.builder(directory).diskWatermarks(aboveAnyDisk).build())) {
+            await().until(() -> graphBytes(test) > 0);
+
+            assertThat(recall(test, id, HardData.CLUSTERS, TOP)).isGreaterThanOrEqualTo(0.95);
+            assertThat(graphFiles()).isEmpty();
+        }
+    }
+
+    private List<Path> graphFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".graph")).toList();
         }
     }
 

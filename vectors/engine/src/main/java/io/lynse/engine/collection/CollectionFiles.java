@@ -95,7 +95,7 @@ final class CollectionFiles implements AutoCloseable {
         // Lucene syncs the directory's contents, but not its entry in the parent.
         AtomicFile.makeDirectory(path);
         var mapped = new LargeWriteDirectory(path);
-        var sidecars = new SidecarDirectory(mapped);
+        var sidecars = new SidecarDirectory(mapped, scheduler.indexFiles().hasSpaceFor());
         var indexes = new StoredIndexes(sidecars, scheduler.indexFiles());
         var directory = new CheckedDirectory(indexes);
         try {

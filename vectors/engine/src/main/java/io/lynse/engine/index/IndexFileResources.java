@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
  *
  * @param loads verifies and maps existing files, which must not wait for a long build
  * @param builds builds the missing files of published segments
- * @param hasSpaceFor tests whether the disk can take a file of a size
+ * @param hasSpaceFor tests whether the disk can take an index file or a graph file of a size
  * @param hasSpareSpaceFor the same for an undeclared index, which must leave more room for writes
  * @param onCorruption discards the cached results that a corrupt file may have produced
  */

@@ -1,25 +1,22 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.storage.disk.Watermarks;
-
 import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.util.IOUtils;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 
 /**
  * Keeps each {@link GraphFile} and index file as long as its segment. The files belong to no
@@ -36,20 +33,13 @@ public final class SidecarDirectory extends FilterDirectory {
 
     private final Path path;
     private final Map<IndexReader.CacheKey, SegmentSidecars> byCore = new ConcurrentHashMap<>();
-    private final @Nullable Watermarks watermarks;
+    private final LongPredicate hasSpaceFor;
 
-    public SidecarDirectory(FSDirectory in) {
-        this(in, null);
-    }
-
-    /**
-     * @param watermarks null for the defaults of the disk
-     */
-    SidecarDirectory(FSDirectory in, @Nullable Watermarks watermarks) {
+    public SidecarDirectory(FSDirectory in, LongPredicate hasSpaceFor) {
         super(in);
         path = in.getDirectory();
 
-        this.watermarks = watermarks;
+        this.hasSpaceFor = hasSpaceFor;
     }
 
     @Override
@@ -115,9 +105,7 @@ public final class SidecarDirectory extends FilterDirectory {
     }
 
     /** Returns whether a file of this size leaves the disk above the hard watermark. */
-    boolean hasSpaceFor(long bytes) throws IOException {
-        FileStore disk = Files.getFileStore(path);
-        Watermarks limits = watermarks != null ? watermarks : Watermarks.of(disk.getTotalSpace());
-        return disk.getUsableSpace() - bytes >= limits.hardFreeBytes();
+    boolean hasSpaceFor(long bytes) {
+        return hasSpaceFor.test(bytes);
     }
 }

@@ -8,7 +8,6 @@ import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
-import io.lynse.storage.disk.Watermarks;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
@@ -86,7 +85,7 @@ class GraphFilesIT {
     void loadsAndSearchesLuceneGraph(@TempDir Path path) throws IOException {
         List<float[]> rows = rows();
         var memory = memory(Long.MAX_VALUE);
-        try (Directory stored = onDisk(path, rows, 0);
+        try (Directory stored = onDisk(path, rows, true);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
             load(reader, memory);
             assertThat(graphReader(reader).readLinks(Arena.ofAuto(), () -> {}).entry())
@@ -139,7 +138,7 @@ class GraphFilesIT {
     @Test
     void corruptLinksAreNotLoaded(@TempDir Path path) throws IOException {
         Directory source = merged(segment(LYNSE, rows()));
-        try (Directory stored = new SidecarDirectory(new MMapDirectory(path))) {
+        try (Directory stored = new SidecarDirectory(new MMapDirectory(path), _ -> true)) {
             for (String name : source.listAll())
                 stored.copyFrom(source, name, name, IOContext.DEFAULT);
             String linkFile =
@@ -164,7 +163,7 @@ class GraphFilesIT {
     void aGraphIsMappedUntilAnotherHasFreedTheBudget(@TempDir Path path) throws IOException {
         List<float[]> rows = rows();
         var memory = memory(graphBytes());
-        try (Directory stored = onDisk(path, rows, 0);
+        try (Directory stored = onDisk(path, rows, true);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
             try (DirectoryReader other = DirectoryReader.open(stored)) {
                 load(other, memory);
@@ -181,7 +180,7 @@ class GraphFilesIT {
     @Test
     void verificationReplacesAFileThatWasCorruptedWhileMapped(@TempDir Path path)
             throws IOException {
-        try (Directory stored = onDisk(path, rows(), 0);
+        try (Directory stored = onDisk(path, rows(), true);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
             CollectionGraphs graphs = load(reader, memory(0));
             Path file = graphFiles(path).getFirst();
@@ -200,8 +199,8 @@ class GraphFilesIT {
     void storedCodesAreReusedOnlyIfIntactAndOfTheSameSegment(@TempDir Path path)
             throws IOException {
         List<float[]> rows = rows();
-        try (Directory stored = onDisk(path.resolve("a"), rows, 0);
-                Directory other = onDisk(path.resolve("b"), rows, 0)) {
+        try (Directory stored = onDisk(path.resolve("a"), rows, true);
+                Directory other = onDisk(path.resolve("b"), rows, true)) {
 
             int[] expected = loadAndSearch(stored, rows.get(7));
             Path file = graphFiles(path.resolve("a")).getFirst();
@@ -227,7 +226,7 @@ class GraphFilesIT {
 
     @Test
     void theCodeFilesOfEarlierReleasesAreDeleted(@TempDir Path path) throws IOException {
-        try (Directory stored = onDisk(path, rows(), 0)) {
+        try (Directory stored = onDisk(path, rows(), true)) {
             Path file = Files.createFile(path.resolve("_0.codes"));
             new IndexWriter(stored, config(LYNSE)).rollback();
             assertThat(file).doesNotExist();
@@ -236,7 +235,7 @@ class GraphFilesIT {
 
     @Test
     void storedCodesLiveAsLongAsTheirSegment(@TempDir Path path) throws IOException {
-        try (SidecarDirectory stored = onDisk(path, rows(), 0)) {
+        try (SidecarDirectory stored = onDisk(path, rows(), true)) {
             Path file = Files.createFile(path.resolve("_0.0a.graph"));
             Path orphan = Files.createFile(path.resolve("_9.0a.graph"));
             stored.deleteOrphans();
@@ -257,7 +256,7 @@ class GraphFilesIT {
 
     @Test
     void codesAreNotStoredOnALowDisk(@TempDir Path path) throws IOException {
-        try (Directory stored = onDisk(path, rows(), Long.MAX_VALUE)) {
+        try (Directory stored = onDisk(path, rows(), false)) {
             assertThat(loadAndSearch(stored, vector())).isNotEmpty();
             assertThat(graphFiles(path)).isEmpty();
         }
@@ -307,12 +306,10 @@ class GraphFilesIT {
         return IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
     }
 
-    private static SidecarDirectory onDisk(Path path, List<float[]> rows, long freeBytesMin)
+    private static SidecarDirectory onDisk(Path path, List<float[]> rows, boolean hasSpace)
             throws IOException {
         Directory source = segment(new LuceneWriterFormat(), rows);
-        var target =
-                new SidecarDirectory(
-                        new MMapDirectory(path), new Watermarks(freeBytesMin, freeBytesMin));
+        var target = new SidecarDirectory(new MMapDirectory(path), _ -> hasSpace);
         for (String name : source.listAll()) target.copyFrom(source, name, name, IOContext.DEFAULT);
         return target;
     }
