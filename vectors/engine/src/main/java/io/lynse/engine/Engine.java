@@ -689,6 +689,8 @@ public final class Engine implements AutoCloseable {
             return collection.storedIndexes().addTo(vectors, view.counts().live());
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
+        } catch (InternalError unreadable) {
+            throw ViewRunner.reportUnreadable(collection, unreadable);
         }
     }
 

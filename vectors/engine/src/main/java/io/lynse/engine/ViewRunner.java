@@ -22,6 +22,8 @@ import io.lynse.model.blob.SavedObjectChange;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +34,8 @@ import java.util.function.Supplier;
 /** Runs reads on one retained view of a collection, and evaluates their filters. Thread-safe. */
 final class ViewRunner {
 
+    private static final Logger log = LoggerFactory.getLogger(ViewRunner.class);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     private final Supplier<CatalogImage> catalog;
@@ -152,14 +156,39 @@ final class ViewRunner {
             throw failed.getCause() instanceof CorruptIndexException corruption
                     ? collection.reportCorruption(corruption)
                     : failed;
-        } catch (IllegalStateException | IndexOutOfBoundsException | InternalError unexpected) {
-            // A mapped index file may have become unreadable or corrupt.
+        } catch (InternalError unreadable) {
+            throw reportUnreadable(collection, unreadable);
+        } catch (IllegalStateException | IndexOutOfBoundsException unexpected) {
+            // The pool wraps the errors of its threads.
+            if (unexpected.getCause() instanceof InternalError unreadable)
+                throw reportUnreadable(collection, unreadable);
+            // A mapped index file may have become corrupt.
             collection.requestVerification();
             throw unexpected;
         } finally {
             readLoad.record(System.nanoTime() - startNanos);
             release(view);
         }
+    }
+
+    /**
+     * Converts the JVM's report of a failed read of a mapped file. Tomcat would treat it as fatal,
+     * and send no response.
+     */
+    static LynseException reportUnreadable(Collection collection, InternalError cause) {
+        log.atWarn()
+                .addKeyValue("collection", collection.id())
+                .setCause(cause)
+                .log("failed to read a memory-mapped file");
+        collection.requestVerification();
+        return new LynseException(
+                new LynseError.Unavailable(
+                        "cannot read a file of collection "
+                                + collection.id()
+                                + "; retry the request. If the error persists, check the node's"
+                                + " disk",
+                        RETRY_AFTER),
+                cause);
     }
 
     /** Runs a read on a pool thread and waits for the result. */

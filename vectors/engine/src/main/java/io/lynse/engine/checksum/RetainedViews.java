@@ -69,7 +69,7 @@ public final class RetainedViews implements Dataset.ChecksumView {
             return sums.compute(view);
         } catch (CorruptIndexException corruption) {
             collection.reportCorruption(corruption);
-        } catch (IOException | RuntimeException unreadable) {
+        } catch (IOException | RuntimeException | InternalError unreadable) {
             log.atWarn()
                     .addKeyValue("collection", collection.id())
                     .setCause(unreadable)
