@@ -85,6 +85,9 @@ class CoordinatorHealth {
                     var credentials = new HashMap<>(observer.memberCredentials());
                     credentials.putAll(logSettings.credentials());
                     report = CredentialProblems.addTo(report, credentials, Instant.now());
+                    report =
+                            StorageProblems.addTooManyMappings(
+                                    report, health.mappingsByNode(authority.image()));
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

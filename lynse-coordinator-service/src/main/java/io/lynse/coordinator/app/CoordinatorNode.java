@@ -309,6 +309,7 @@ public class CoordinatorNode {
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
+                        health::mappingsByNode,
                         unknownShards,
                         CoordinatorNode::randomId,
                         images.hasStore() ? images::storeNow : null),

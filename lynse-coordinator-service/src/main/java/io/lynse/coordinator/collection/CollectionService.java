@@ -9,6 +9,7 @@ import io.lynse.coordinator.shardclient.IndexProgress;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.MappingUsage;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -83,6 +85,7 @@ public final class CollectionService {
     private final CollectionLoads loads;
     private final FormatGate gate;
     private final Function<ClusterImage, Optional<String>> outdatedReason;
+    private final Function<ClusterImage, Map<String, MappingUsage>> mappingsByNode;
     private final UnknownShardMonitor unknownShards;
     private final FailureReports failureReports;
     private final Supplier<byte[]> writeIds;
@@ -103,10 +106,12 @@ public final class CollectionService {
             FailureReports failureReports,
             FormatGate gate,
             Function<ClusterImage, Optional<String>> outdatedReason,
+            Function<ClusterImage, Map<String, MappingUsage>> mappingsByNode,
             UnknownShardMonitor unknownShards,
             Supplier<byte[]> writeIds,
             @Nullable Consumer<Deadline> storeImage) {
         this.outdatedReason = outdatedReason;
+        this.mappingsByNode = mappingsByNode;
         this.unknownShards = unknownShards;
         this.failureReports = failureReports;
         this.authority = authority;
@@ -190,6 +195,7 @@ public final class CollectionService {
         if (!dropIfExists) return open(name, spec, deadline);
         spec.requireValid(); // validate before the old collection is dropped
         requireShards(spec, deadline);
+        requireMappings();
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         unknownShards.requireCreatable(name, spec.shards(), deadline);
@@ -207,6 +213,7 @@ public final class CollectionService {
         var existing = catalog.find(name);
         if (existing.isPresent()) return checkElementType(existing.get(), spec);
         requireShards(spec, deadline);
+        requireMappings();
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         unknownShards.requireCreatable(name, spec.shards(), deadline);
@@ -247,6 +254,7 @@ public final class CollectionService {
                         definition);
         if (error.isPresent()) throw new LynseException(error.get());
         definition.requireIndexesSupportedAt(authority.image().formatLevel());
+        requireMappings();
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         gate.requireEverywhere(
@@ -295,6 +303,16 @@ public final class CollectionService {
 
     public void requireFormatLevel(int level, Deadline deadline) {
         gate.requireEverywhere(level, deadline.atMost(PROPOSAL_TIMEOUT));
+    }
+
+    /**
+     * Checks every node, because the metadata chooses the groups, and they cannot refuse
+     * afterwards.
+     */
+    private void requireMappings() {
+        mappingsByNode
+                .apply(authority.image())
+                .forEach((node, usage) -> usage.requireRoomForCollection(node));
     }
 
     /** An older process cannot decode a name beyond the ASCII rule. */

@@ -3,6 +3,7 @@ package io.lynse.coordinator.health;
 import io.lynse.coordinator.metadata.MetadataAdvice;
 import io.lynse.coordinator.shardclient.ChecksumStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.files.MappingUsage;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -232,6 +234,25 @@ public final class ClusterHealth {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the memory mappings of each node that has a healthy member, by name or URI. */
+    public Map<String, MappingUsage> mappingsByNode(ClusterImage image) {
+        var byNode = new TreeMap<String, MappingUsage>();
+        for (ShardGroupImage group : image.groups().values()) {
+            for (MemberImage member : group.members()) {
+                String name =
+                        Optional.ofNullable(image.topology())
+                                .flatMap(topology -> topology.hostOf(member.uri()))
+                                .map(host -> host.name())
+                                .orElse(member.uri());
+                node(member.uri())
+                        .filter(NodeStatus::isHealthy)
+                        .map(NodeStatus::report)
+                        .ifPresent(report -> byNode.put(name, report.mappings()));
+            }
+        }
+        return byNode;
     }
 
     /** Returns the group's status, or empty before its first evaluation. */

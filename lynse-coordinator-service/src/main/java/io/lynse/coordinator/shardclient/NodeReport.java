@@ -1,5 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.files.MappingUsage;
 import io.lynse.memory.MemoryUsage;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
@@ -59,6 +60,7 @@ import java.util.stream.Collectors;
  * @param credentials the state of its keys file and TLS files
  * @param declarationsHash the hash of its index declarations, or null if its version accepts none
  * @param resources null if the node does not report them
+ * @param mappings unlimited unless the node reports that it is near its limit
  */
 public record NodeReport(
         NodeId nodeId,
@@ -94,7 +96,8 @@ public record NodeReport(
         int streamCount,
         CredentialStatus credentials,
         @Nullable Long declarationsHash,
-        @Nullable Resources resources) {
+        @Nullable Resources resources,
+        MappingUsage mappings) {
 
     /**
      * The heap usage of the node's process, and the free space of its data directory (-1 if
@@ -157,6 +160,10 @@ public record NodeReport(
                         ? new Resources(
                                 reply.getResources().getHeapUsedBytes(),
                                 reply.getResources().getDiskFreeBytes())
-                        : null);
+                        : null,
+                reply.hasMappings()
+                        ? new MappingUsage(
+                                reply.getMappings().getUsed(), reply.getMappings().getLimit())
+                        : MappingUsage.UNLIMITED);
     }
 }

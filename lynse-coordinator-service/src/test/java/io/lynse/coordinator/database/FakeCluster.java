@@ -151,6 +151,7 @@ final class FakeCluster implements AutoCloseable {
                         alarms,
                         gate,
                         health::outdatedMetadataReason,
+                        health::mappingsByNode,
                         new UnknownShardMonitor(
                                 metadata,
                                 new LeaderCommands(metadata, leadership),

@@ -11,6 +11,7 @@ import io.lynse.coordinator.failover.FailoverDecision.Promote;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.files.MappingUsage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
@@ -598,7 +599,8 @@ class FailoverPolicyTest {
                         0,
                         CredentialStatus.UNKNOWN,
                         null,
-                        null),
+                        null,
+                        MappingUsage.UNLIMITED),
                 new Epoch(7),
                 DETECTION);
     }

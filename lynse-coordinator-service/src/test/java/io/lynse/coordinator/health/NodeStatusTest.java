@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
+import io.lynse.files.MappingUsage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
@@ -165,7 +166,8 @@ class NodeStatusTest {
                         0,
                         CredentialStatus.UNKNOWN,
                         null,
-                        null),
+                        null,
+                        MappingUsage.UNLIMITED),
                 "");
     }
 }

@@ -6,6 +6,7 @@ import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
+import io.lynse.files.MappingUsage;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
@@ -72,7 +73,8 @@ class StallDetectorTest {
                         0,
                         CredentialStatus.UNKNOWN,
                         null,
-                        null);
+                        null,
+                        MappingUsage.UNLIMITED);
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

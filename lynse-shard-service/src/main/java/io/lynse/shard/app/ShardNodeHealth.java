@@ -8,6 +8,7 @@ import io.lynse.backend.health.TaskProblems;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
 import io.lynse.files.FileDescriptors;
+import io.lynse.files.MappingBudget;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.maintenance.retention.LogSettingsService;
@@ -58,6 +59,10 @@ class ShardNodeHealth {
                     report =
                             CredentialProblems.addTo(
                                     report, logSettings.credentials(), Instant.now());
+                    report =
+                            StorageProblems.addTooManyMappings(
+                                    report,
+                                    Map.of("this node", MappingBudget.ofThisProcess().usage()));
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

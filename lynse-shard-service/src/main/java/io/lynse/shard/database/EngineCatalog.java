@@ -5,6 +5,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.MappingBudget;
 import io.lynse.model.AliasChange;
 import io.lynse.model.CollectionDefinition;
 import io.lynse.model.CollectionId;
@@ -110,6 +111,7 @@ final class EngineCatalog implements CatalogOperations {
         CollectionInfo existing = catalog.find(name).orElse(null);
         if (existing == null || dropIfExists) membership.requireStandalone();
         requireDatabase(catalog, name.database());
+        if (existing == null || dropIfExists) requireMappings();
         if (existing != null) {
             if (!dropIfExists) return requireSameElementType(existing, spec);
             spec.requireValid(SHARDS); // validate before the old collection is dropped
@@ -243,6 +245,7 @@ final class EngineCatalog implements CatalogOperations {
         definition.requireIndexesSupportedAt(enabledFormatLevel());
         // Even a rejected entry would stay in the log, and make an older version refuse the data.
         requireUnused(name);
+        requireMappings();
         try {
             return StandaloneEntries.expect(
                             CollectionChanged.class,
@@ -256,6 +259,10 @@ final class EngineCatalog implements CatalogOperations {
             throw new LynseException(
                     new LynseError.AlreadyExists("alias", name.collection()), failed);
         }
+    }
+
+    private static void requireMappings() {
+        MappingBudget.ofThisProcess().usage().requireRoomForCollection("this node");
     }
 
     private void requireUnused(CollectionName name) {

@@ -7,6 +7,8 @@ import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.MappingBudget;
+import io.lynse.files.MappingUsage;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
@@ -686,11 +688,14 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      */
     int stateDigest(boolean replacesProbe) {
         if (replacesProbe) member.onProbeOmitted();
+        MappingUsage mappings = MappingBudget.ofThisProcess().usage();
         return Objects.hash(
                 lastProbeDigest,
                 engine.appliedLsn(),
                 engine.quarantine(),
                 engine.health().isFull(),
+                mappings.isNearLimit(),
+                mappings.allows(MappingUsage.Purpose.NEW_COLLECTION),
                 membership.state().leadingEpoch(),
                 member.isDraining());
     }
@@ -767,6 +772,9 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .addAllColdCollections(cold)
                         .setDeclarationsHash(declarations.hash())
                         .setStaleCalls(staleEpochCounter.count());
+        MappingUsage mappings = MappingBudget.ofThisProcess().usage();
+        if (mappings.isNearLimit())
+            response.getMappingsBuilder().setUsed(mappings.used()).setLimit(mappings.limit());
         CatchUpProgress rebuild = member.rebuildProgress();
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
             response.setFiles(rebuildProgress(rebuild));

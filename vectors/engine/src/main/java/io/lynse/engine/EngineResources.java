@@ -14,16 +14,19 @@ import io.lynse.engine.search.FilterCodeCache;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.warmup.ReadLoad;
+import io.lynse.files.MappingBudget;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.IndexDeclaration;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
+import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -64,6 +67,11 @@ public final class EngineResources implements AutoCloseable {
 
     final TaskPool indexFileLoads = TaskPool.fixed("lynse-index-load", 1);
     final TaskPool indexFileBuilds = TaskPool.lowPriority("lynse-field-index");
+    private final PeriodicTask mappingChecks =
+            new PeriodicTask(
+                    "lynse-mappings",
+                    Duration.ofSeconds(10),
+                    MappingBudget.ofThisProcess()::refresh);
 
     /** Held by the engine that runs the warm-up. Compiled code serves the whole process. */
     final Semaphore warmUpPermit = new Semaphore(1);
@@ -128,6 +136,7 @@ public final class EngineResources implements AutoCloseable {
         namedVectors =
                 new NamedVectorSearcher(
                         searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);
+        mappingChecks.start();
     }
 
     /** A server uses all cores. Only an embedded engine can set another number of threads. */
@@ -148,6 +157,7 @@ public final class EngineResources implements AutoCloseable {
 
     @Override
     public void close() {
+        mappingChecks.close();
         searchPool.close();
         quantizedVectors.close();
         filterCodes.close();

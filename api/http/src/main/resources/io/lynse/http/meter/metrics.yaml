@@ -242,7 +242,7 @@ indexes:
     that are not in an index.
   lynse_index_problem{database,collection,cause}: >-
     1 if the index cannot grow or be loaded, and absent otherwise. The cause is `heap` (the build would exceed the heap
-    limit), `disk` (a merge or the file of a field, text or sparse index could not be written and will be retried) or
+    limit), `disk` (a merge or the file of a field, text or sparse index could not be written or mapped, and will be retried) or
     `memory` (a graph is searched on disk).
   lynse_unindexed_rows_scanned_total: >-
     Rows that the queries of this process [scanned for lack of an

@@ -30,6 +30,12 @@ public enum HealthCode {
     /// [limit](../reference/limits.md#open-files), and restart it.
     TOO_MANY_OPEN_FILES,
 
+    /// A node uses at least 60% of the [memory mappings](../reference/limits.md#memory-mappings)
+    /// that Linux allows. With more, queries get slower, and new collections are refused.
+    ///
+    /// [Raise the limit](#too-many-memory-mappings), or drop collections or indexes.
+    TOO_MANY_MAPPINGS,
+
     /// A node has corrupt data.
     ///
     /// Check the disk. A replica is rebuilt automatically from an intact member. See

@@ -159,6 +159,7 @@ final class ManualCluster implements AutoCloseable {
                         reports,
                         gate,
                         _ -> Optional.empty(),
+                        _ -> Map.of(),
                         new UnknownShardMonitor(
                                 metadata,
                                 new LeaderCommands(metadata, new AlwaysLeader()),

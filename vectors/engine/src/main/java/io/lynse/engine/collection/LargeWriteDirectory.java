@@ -1,9 +1,14 @@
 package io.lynse.engine.collection;
 
+import io.lynse.files.MappingBudget;
+import io.lynse.files.MappingUsage.Purpose;
+
 import org.apache.lucene.store.IOContext;
+import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.OutputStreamIndexOutput;
+import org.apache.lucene.store.ReadOnceHint;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,11 +21,15 @@ import java.util.regex.Pattern;
 /**
  * Writes vector files in large blocks. Lucene writes 8 KiB per system call, which makes the kernel
  * allocate the page cache in small pieces.
+ *
+ * <p>A file for which the {@link MappingBudget} has no room is read without a mapping, so the limit
+ * fails no flush, replay or start.
  */
 final class LargeWriteDirectory extends MMapDirectory {
 
     private static final String VECTORS_SUFFIX = ".vec";
     private static final int BUFFER_BYTES = 256 << 10;
+    private static final int LARGE_FILE_BYTES_MIN = 64 << 10;
 
     /** Matches the segment and the generation in a name such as {@code _1_4_Lucene90_0.dvd}. */
     private static final Pattern UPDATE_PREFIX = Pattern.compile("_[0-9a-z]+_[0-9a-z]+_");
@@ -40,6 +49,16 @@ final class LargeWriteDirectory extends MMapDirectory {
         if (name.endsWith(VECTORS_SUFFIX)) return Optional.empty();
         Matcher update = UPDATE_PREFIX.matcher(name);
         return update.lookingAt() ? Optional.of(update.group()) : GROUP_BY_SEGMENT.apply(name);
+    }
+
+    @Override
+    public IndexInput openInput(String name, IOContext context) throws IOException {
+        if (context.hints().contains(ReadOnceHint.INSTANCE)) return super.openInput(name, context);
+        long length = fileLength(name);
+        Purpose purpose = length < LARGE_FILE_BYTES_MIN ? Purpose.SMALL_FILE : Purpose.LARGE_FILE;
+        return MappingBudget.ofThisProcess().tryReserve(purpose)
+                ? super.openInput(name, context)
+                : new UnmappedInput(directory.resolve(name), length, this::ensureOpen);
     }
 
     @Override

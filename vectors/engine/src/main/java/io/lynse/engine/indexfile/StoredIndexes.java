@@ -11,6 +11,8 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.postings.IndexFile;
 import io.lynse.engine.postings.IndexRun;
 import io.lynse.engine.postings.PostingsKey;
+import io.lynse.files.MappingBudget;
+import io.lynse.files.MappingUsage.Purpose;
 import io.lynse.files.Shortage;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.net.ExponentialBackoff;
@@ -323,6 +325,8 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     }
 
     private void load(SegmentIndexFiles files, Path path) {
+        // The background build reports a declared index that stays unmapped, and retries.
+        if (!MappingBudget.ofThisProcess().tryReserve(Purpose.INDEX_FILE)) return;
         try {
             files.load(
                     path,
@@ -455,6 +459,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                                 : resources.hasSpareSpaceFor(),
                         checkpoint,
                         IndexFileBuilder.RUN_BYTES_MAX)) {
+            MappingBudget.ofThisProcess().reserve(Purpose.INDEX_FILE);
             int row = 0;
             for (LeafReader source : sources) {
                 // Otherwise corrupt postings would get a valid checksum.

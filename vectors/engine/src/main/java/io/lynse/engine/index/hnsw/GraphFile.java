@@ -3,6 +3,8 @@ package io.lynse.engine.index.hnsw;
 import io.lynse.engine.index.SinglePassInput;
 import io.lynse.engine.index.graph.GraphImage;
 import io.lynse.engine.index.graph.GraphLayout;
+import io.lynse.files.MappingBudget;
+import io.lynse.files.MappingUsage.Purpose;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.SegmentInfo;
@@ -159,6 +161,7 @@ final class GraphFile {
 
     /** Maps everything before the trailer. */
     MemorySegment map(Arena arena) throws IOException {
+        MappingBudget.ofThisProcess().reserve(Purpose.LARGE_FILE);
         try (FileChannel channel = FileChannel.open(path())) {
             return channel.map(
                     FileChannel.MapMode.READ_ONLY, 0, channel.size() - TRAILER_BYTES, arena);
