@@ -125,7 +125,11 @@ public record CollectionProperties(SortedMap<String, String> values) {
     /** Rejects an unpaired surrogate, because protobuf would store a question mark instead. */
     static long utf8Bytes(String text) {
         try {
-            return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)).remaining();
+            // The encoder has a fast path only for arrays.
+            return StandardCharsets.UTF_8
+                    .newEncoder()
+                    .encode(CharBuffer.wrap(text.toCharArray()))
+                    .remaining();
         } catch (CharacterCodingException malformed) {
             throw new LynseException(
                     LynseError.invalid(

@@ -35,7 +35,8 @@ public final class MetadataSize {
      * Returns an error if a client's command would enlarge the metadata beyond {@link #BYTES_MAX}.
      */
     public static Optional<LynseError> growthError(ClusterImage image, Command command) {
-        if (!(Decision.decide(image, command) instanceof Decision.Accepted(var records))
+        var fenced = new Command.UnderLease(image.lease().epoch(), command);
+        if (!(Decision.decide(image, fenced) instanceof Decision.Accepted(var records))
                 || records.isEmpty()) return Optional.empty();
         ClusterImage next = image.applyAll(records);
         int bytes = catalogBytes(next);

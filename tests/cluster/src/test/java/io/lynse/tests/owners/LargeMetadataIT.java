@@ -29,6 +29,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
@@ -211,7 +213,10 @@ class LargeMetadataIT {
                         List.of());
         ClusterImage image =
                 ClusterImage.initial("large", 4096, Durability.DEFAULT, List.of(group))
-                        .apply(new MetadataRecord.DatabaseCreated("db"));
+                        .apply(new MetadataRecord.DatabaseCreated("db"))
+                        .apply(
+                                new MetadataRecord.LeaseChanged(
+                                        new LeaseImage(new LeaseEpoch(1), null, 0)));
         for (int id = 1; id <= MetadataSize.BYTES_MAX / DESCRIPTION_BYTES; id++) {
             var collection =
                     new CollectionImage(
