@@ -112,7 +112,7 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
             case SWEEPS -> Allowance.upTo(heap / 8);
             case SYSLOG -> Allowance.upTo(48 * MIB);
             // All members must keep the same ids, so the pool counts them but cannot refuse them.
-            case EVENT_IDS -> Allowance.upTo(heap / 4);
+            case EVENT_IDS, DEDUPLICATION -> Allowance.upTo(heap / 4);
             case CHANGED_KEYS, RESHARDING_COPIES -> Allowance.upTo(heap / 16);
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case FILTER_CODE_CACHE -> Allowance.upTo(heap / 8);

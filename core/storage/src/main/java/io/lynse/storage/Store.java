@@ -304,6 +304,7 @@ public final class Store implements AutoCloseable {
                     .setCause(failure)
                     .log("final checkpoint failed; the next start will replay the log");
         }
+        applier.releaseMemory();
         dataset.close();
         commitTracker.close();
         wal.close();

@@ -1,6 +1,9 @@
 package io.lynse.storage.apply;
 
 import io.lynse.error.LynseError;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
@@ -27,6 +30,9 @@ public final class Applier {
 
     private final Dataset dataset;
     private final DeduplicationTable deduplicationTable;
+    // The pool only counts the table. Its window must not depend on a node's memory.
+    private final MemoryAccount tableMemory =
+            MemoryPool.ofThisProcess().open(MemoryUse.DEDUPLICATION);
     private volatile Lsn appliedLsn;
     private volatile long largestStamp;
 
@@ -38,6 +44,12 @@ public final class Applier {
         this.deduplicationTable = new DeduplicationTable(image.deduplicationTable());
         this.appliedLsn = image.state().lsn();
         this.largestStamp = image.state().largestStamp();
+        tableMemory.set(deduplicationTable.heapBytes());
+    }
+
+    /** Removes the deduplication table from the memory plan. Call after the last entry. */
+    public void releaseMemory() {
+        tableMemory.set(0);
     }
 
     public AppliedState state() {
@@ -116,6 +128,7 @@ public final class Applier {
     }
 
     private void markApplied(Lsn lsn, long clock) {
+        tableMemory.set(deduplicationTable.heapBytes());
         largestStamp = Math.max(largestStamp, clock); // before the LSN, which readers load first
         if (lsn.compareTo(appliedLsn) > 0) appliedLsn = lsn;
     }

@@ -30,6 +30,12 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
      */
     static final int ERROR_CHARACTERS_MAX = 400;
 
+    /** This record, its write id, its LSN, and a linked hash map's entry and slots. */
+    private static final int BASE_HEAP_BYTES = 136;
+
+    /** The table also records when it added a result with an idempotency key. */
+    private static final int KEY_HEAP_BYTES = 24;
+
     sealed interface Outcome {}
 
     /** The rows were written with the ids in the request. */
@@ -88,6 +94,18 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
 
     public static CachedResult unresolved(Lsn lsn, DecodedEntry decoded) {
         return new CachedResult(decoded.writeId(), lsn, decoded.digest(), new Unresolved());
+    }
+
+    /** Estimates the heap of this result, with its entry in a {@link DeduplicationTable}. */
+    long heapBytes() {
+        long outcomeBytes =
+                switch (outcome) {
+                    case RowsGenerated _, KeyClaimed _, CollectionChanged _ -> 40;
+                    case Rejected(var error) -> 128 + 2L * error.message().length();
+                    case EventsAppended _, RowsChanged _, RowsCompacted _ -> 24;
+                    case RowsWritten _, RowsMarked _, DatabaseChanged _, Unresolved _ -> 16;
+                };
+        return BASE_HEAP_BYTES + (digest == 0 ? 0 : KEY_HEAP_BYTES) + outcomeBytes;
     }
 
     public boolean isUnresolved() {

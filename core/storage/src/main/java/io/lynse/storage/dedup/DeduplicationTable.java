@@ -50,6 +50,9 @@ public final class DeduplicationTable {
      */
     private static final int IN_FLIGHT_MAX = 10_000;
 
+    /** An LSN and its entry in a tree. */
+    private static final int SKIPPED_HEAP_BYTES = 64;
+
     /**
      * Returns whether an entry after {@code since} will still be in the table when an entry that is
      * appended now is applied.
@@ -87,6 +90,7 @@ public final class DeduplicationTable {
     private final LinkedHashMap<WriteId, KeyedResult> keyed = new LinkedHashMap<>();
     private final TreeSet<Lsn> skipped = new TreeSet<>();
     private long keyWindowStartNanos;
+    private long resultBytes;
 
     public DeduplicationTable(Image image) {
         this(image, WINDOW_LSNS, System::nanoTime);
@@ -128,10 +132,16 @@ public final class DeduplicationTable {
     public synchronized void resolve(CachedResult result) {
         CachedResult before = get(result.writeId());
         if (before != null && before.isUnresolved() && before.lsn().equals(result.lsn())) {
+            resultBytes += result.heapBytes() - before.heapBytes();
             unkeyed.replace(result.writeId(), result);
             keyed.computeIfPresent(
                     result.writeId(), (_, old) -> new KeyedResult(result, old.addedNanos()));
         }
+    }
+
+    /** Estimates the heap that the table holds. */
+    public synchronized long heapBytes() {
+        return resultBytes + (long) SKIPPED_HEAP_BYTES * skipped.size();
     }
 
     public synchronized KeyWindow keyWindow() {
@@ -169,6 +179,8 @@ public final class DeduplicationTable {
     }
 
     private void add(CachedResult result) {
+        CachedResult replaced = get(result.writeId());
+        resultBytes += result.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
         // An expired result may still be present; the new one must go to the end.
         unkeyed.remove(result.writeId());
         keyed.remove(result.writeId());
@@ -178,14 +190,19 @@ public final class DeduplicationTable {
         }
         keyed.put(result.writeId(), new KeyedResult(result, nanos.getAsLong()));
         // An entry has at most one result, so the evicted one is also outside the window of LSNs.
-        if (keyed.size() > windowLsns)
-            keyWindowStartNanos = keyed.pollFirstEntry().getValue().addedNanos();
+        if (keyed.size() > windowLsns) {
+            KeyedResult evicted = keyed.pollFirstEntry().getValue();
+            keyWindowStartNanos = evicted.addedNanos();
+            resultBytes -= evicted.result().heapBytes();
+        }
     }
 
     private void evictExpired(Lsn now) {
         Collection<CachedResult> all = unkeyed.values();
         for (var oldest = all.iterator(); oldest.hasNext(); ) {
-            if (now.value() - oldest.next().lsn().value() < windowLsns) return;
+            CachedResult result = oldest.next();
+            if (now.value() - result.lsn().value() < windowLsns) return;
+            resultBytes -= result.heapBytes();
             oldest.remove();
         }
     }

@@ -48,6 +48,20 @@ class DeduplicationTableTest {
     }
 
     @Test
+    void heapEstimateFollowsEvictionsAndReplacements() {
+        var random = new Random(1);
+        for (int at = 1; at <= 500; at++) {
+            var id = new WriteId(7, random.nextInt(40));
+            table.put(random.nextBoolean() ? keyed(id, at) : marked(id, at));
+            assertThat(table.heapBytes())
+                    .isEqualTo(
+                            table.image().results().stream()
+                                    .mapToLong(CachedResult::heapBytes)
+                                    .sum());
+        }
+    }
+
+    @Test
     void onlyKeysDisplaceKeys() {
         table.put(keyed(A, 1));
         for (int i = 2; i <= 100; i++) table.put(marked(new WriteId(7, i), i));
