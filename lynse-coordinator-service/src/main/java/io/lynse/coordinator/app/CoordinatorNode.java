@@ -39,6 +39,7 @@ import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerDiscovery;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
+import io.lynse.coordinator.metadata.SingleOwnerWarning;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.restore.RestoreService;
@@ -71,6 +72,8 @@ import io.lynse.snapshots.SnapshotService;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.SpringApplication;
@@ -114,6 +117,8 @@ import java.util.UUID;
     CoordinatorUploads.class
 })
 public class CoordinatorNode {
+
+    private static final Logger log = LoggerFactory.getLogger(CoordinatorNode.class);
 
     /** The expected upper bound for a node restart or a failover. */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(15);
@@ -357,6 +362,11 @@ public class CoordinatorNode {
             LeaseElector lease,
             ShardClients shards,
             CoordinatorSettings settings) {
+        SingleOwnerWarning.of(
+                        authority.image(),
+                        authority.quorumHealth().addresses(),
+                        settings.coordinatorUri())
+                .ifPresent(log::warn);
         return new OwnerSupervisor(
                 authority::image,
                 settings.owners(),

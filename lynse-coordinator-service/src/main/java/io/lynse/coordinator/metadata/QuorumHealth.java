@@ -227,6 +227,28 @@ public record QuorumHealth(
         return owners.stream().anyMatch(Owner::isHealthy);
     }
 
+    /**
+     * Returns why the owners cannot elect a leader. Empty during an election, and if the cause is a
+     * rejected key or certificate.
+     */
+    public Optional<String> missingMajorityReason() {
+        if (owners.isEmpty() || hasQuorum()) return Optional.empty();
+        List<String> missing =
+                owners.stream()
+                        .filter(
+                                owner ->
+                                        owner.role() == RaftRole.NONE
+                                                && owner.errorCode() == ReasonCode.NONE)
+                        .map(owner -> owner.address().uri())
+                        .toList();
+        if (owners.size() - missing.size() >= quorum()) return Optional.empty();
+        return Optional.of(
+                isReplicated()
+                        ? "the metadata has no quorum without the owners "
+                                + String.join(", ", missing)
+                        : "the only metadata owner, " + missing.getFirst() + ", is unavailable");
+    }
+
     /** Returns whether every owner is running with its data, and lacks only a leader. */
     boolean isElecting() {
         return !owners.isEmpty()

@@ -98,7 +98,14 @@ final class NodeCaller implements AutoCloseable {
 
     /** Returns why the group cannot commit a write now; see {@link WriteAdmission}. */
     Optional<LynseError> writeRejection(ClusterImage image, ShardGroupId group) {
-        return WriteAdmission.rejection(image, group, this::isUnreachable);
+        return WriteAdmission.rejection(image, group, this::isUnreachable)
+                .or(
+                        () ->
+                                WriteAdmission.blockedPromotion(
+                                        image,
+                                        group,
+                                        failureReports::isUnresponsive,
+                                        authority::quorumHealth));
     }
 
     /** Returns whether the probes or the connections show that the group may not accept a write. */
@@ -181,7 +188,7 @@ final class NodeCaller implements AutoCloseable {
      *   <li>The group has a new epoch, so the node will reject the call or is hung.
      *   <li>The node's gRPC port has become unreachable, so the next attempt must use HTTP.
      *   <li>The node is unresponsive, and another member can serve the call.
-     *   <li>The call is a write, and too few members respond to commit it.
+     *   <li>The call is a write, and too few members or metadata owners respond to commit it.
      * </ul>
      */
     private boolean shouldCancel(Call call) {

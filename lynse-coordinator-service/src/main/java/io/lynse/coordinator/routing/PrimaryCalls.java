@@ -256,11 +256,20 @@ final class PrimaryCalls {
                     || Thread.currentThread().isInterrupted()) {
                 throw new LynseException(
                         attempts.mayBeAppended()
-                                ? finalError(group, attempts, rejection.get())
+                                ? unknownOutcome(group, attempts, rejection.get())
                                 : rejection.get());
             }
             image = caller.awaitNewer(image, ATTEMPT_TIME_MIN, wait);
         }
+    }
+
+    private static LynseError unknownOutcome(
+            ShardGroupId group, WriteAttempts attempts, LynseError cause) {
+        return new LynseError.OutcomeUnknown(
+                cause.message()
+                        + ". The outcome is unknown: "
+                        + attempts.deadlineError(group.value()).message(),
+                cause.code());
     }
 
     private LynseError finalError(ShardGroupId group, WriteAttempts attempts, LynseError failure) {

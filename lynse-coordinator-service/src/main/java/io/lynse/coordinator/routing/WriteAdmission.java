@@ -1,5 +1,6 @@
 package io.lynse.coordinator.routing;
 
+import io.lynse.coordinator.metadata.QuorumHealth;
 import io.lynse.error.LynseError;
 import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
@@ -11,14 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Holds back writes that a group cannot commit, in a cluster with a topology.
+ * Holds back writes that a group cannot commit.
  *
- * <p>In such a cluster, a group's replicas and the metadata quorum fail together. The primary then
- * cannot shrink its in-sync set, so it would append a write and never commit it. The client would
- * wait until its deadline and receive an unknown outcome. A write that is never sent fails
- * definitely.
+ * <p>In a cluster with a topology, a group's replicas and the metadata quorum fail together. The
+ * primary then cannot shrink its in-sync set, so it would append a write and never commit it. The
+ * client would wait until its deadline and receive an unknown outcome. A write that is never sent
+ * fails definitely.
  */
 final class WriteAdmission {
 
@@ -68,5 +70,31 @@ final class WriteAdmission {
                                 + advice,
                         RETRY_AFTER,
                         ReasonCode.TOO_FEW_IN_SYNC_MEMBERS));
+    }
+
+    /**
+     * Returns an Unavailable error if the group needs a promotion that the metadata owners cannot
+     * commit. A group without an in-sync replica waits for a restart instead.
+     *
+     * @param isUnresponsive tests a member's URI
+     */
+    static Optional<LynseError> blockedPromotion(
+            ClusterImage image,
+            ShardGroupId id,
+            Predicate<String> isUnresponsive,
+            Supplier<QuorumHealth> quorum) {
+        ShardGroupImage group = image.groups().get(id);
+        if (group == null
+                || !isUnresponsive.test(group.primary().uri())
+                || group.activeMembers().size() == 1) return Optional.empty();
+        String effect =
+                ", so shard group "
+                        + id
+                        + " cannot replace its unavailable primary; start "
+                        + group.primary().uri()
+                        + ", or restore the network connection to it";
+        return quorum.get()
+                .missingMajorityReason()
+                .map(cause -> new LynseError.Unavailable(cause + effect, RETRY_AFTER));
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -8,9 +9,11 @@ import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
+import io.lynse.coordinator.metadata.QuorumHealth;
 import io.lynse.coordinator.shardclient.EntryOutcome;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.HostedClusters;
+import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -25,6 +28,7 @@ import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +70,7 @@ class WriteAdmissionTest {
     private final FakeFailureReports reports = new FakeFailureReports();
     private final ShardClients shards = ShardClients.overChannels(FakeShard::channel);
     private final AtomicInteger attempts = new AtomicInteger();
+    private QuorumHealth quorum = new QuorumHealth(List.of(), null);
 
     @BeforeEach
     void connect() throws IOException {
@@ -134,6 +139,58 @@ class WriteAdmissionTest {
         assertThat(write(MANUAL, LONG, this::succeed)).isEqualTo(1);
     }
 
+    @Test
+    void writeDoesNotAwaitAPromotionWithoutTheOnlyOwner() {
+        quorum = ownersWithoutLeader(RaftRole.NONE);
+        reports.unresponsive().add(A.uri());
+
+        assertThatThrownBy(() -> write(MANUAL, SHORT, this::succeed))
+                .hasMessageStartingWith("the only metadata owner, http://owner0:7638,");
+        assertThat(attempts).hasValue(0);
+    }
+
+    @Test
+    void writeToAHungPrimaryIsCancelledWithoutAQuorum() {
+        quorum = ownersWithoutLeader(RaftRole.NONE, RaftRole.NONE, RaftRole.CANDIDATE);
+
+        LynseError error =
+                failure(
+                        Duration.ofSeconds(1),
+                        () -> {
+                            reports.unresponsive().add(A.uri());
+                            await().until(Context.current()::isCancelled);
+                            throw new LynseException(new LynseError.OutcomeUnknown("cancelled"));
+                        });
+
+        assertThat(error).isInstanceOf(LynseError.OutcomeUnknown.class);
+        assertThat(error.message()).startsWith("the metadata has no quorum");
+    }
+
+    @Test
+    void anElectionHoldsBackNoWrite() {
+        quorum = ownersWithoutLeader(RaftRole.NONE, RaftRole.FOLLOWER, RaftRole.CANDIDATE);
+        reports.unresponsive().add(A.uri());
+
+        assertThat(write(MANUAL, LONG, this::succeed)).isEqualTo(1);
+    }
+
+    @Test
+    void aRunningPrimaryNeedsNoQuorum() {
+        quorum = ownersWithoutLeader(RaftRole.NONE);
+
+        assertThat(write(MANUAL, LONG, this::succeed)).isEqualTo(1);
+    }
+
+    /** An owner without a role does not respond. */
+    private static QuorumHealth ownersWithoutLeader(RaftRole... roles) {
+        var owners = new ArrayList<QuorumHealth.Owner>();
+        for (RaftRole role : roles) {
+            var address = new NodeAddress("owner" + owners.size(), 7638);
+            owners.add(new QuorumHealth.Owner(address, null, role, 0, 0, "unhealthy", false));
+        }
+        return new QuorumHealth(owners, null);
+    }
+
     private EntryOutcome<Integer> succeed() {
         return new EntryOutcome.Done<>(attempts.incrementAndGet());
     }
@@ -145,12 +202,11 @@ class WriteAdmissionTest {
 
     private int write(
             ClusterImage image, Duration timeout, Supplier<EntryOutcome<Integer>> attempt) {
+        var authority = new InMemoryAuthority(image);
+        authority.setQuorumHealth(quorum);
         try (var calls =
                 new GroupCalls(
-                        new InMemoryAuthority(image),
-                        shards,
-                        reports,
-                        new RetryTimeouts(LONG, LONG, LONG, LONG))) {
+                        authority, shards, reports, new RetryTimeouts(LONG, LONG, LONG, LONG))) {
             return calls.write(G00, LONG, Deadline.after(timeout), (_, _, _) -> attempt.get());
         }
     }
