@@ -119,6 +119,7 @@ public final class Store implements AutoCloseable {
                         this::onSpaceAvailable,
                         diskChecks::repeat);
         checkpoints.pauseWhile(disk::isExhausted);
+        wal.skipPreallocationWhile(disk::isExhausted);
         checkpoints.ignoreFollowersWhile(() -> disk.level() != DiskLevel.OK);
         var budget = new QueueBudget(settings.queueBytesMax());
         checksumWorker = new ChecksumWorker(dataset, resources.newChecksumTasks());
@@ -208,6 +209,7 @@ public final class Store implements AutoCloseable {
                 new Dataset.Host(
                         checkpoints::requestCheckpoint,
                         disk::isExhausted,
+                        pipeline::hasPendingDrop,
                         () -> !wal.lastLsn().equals(lastAtOpen)));
         scrubber.start();
     }
@@ -311,6 +313,8 @@ public final class Store implements AutoCloseable {
     }
 
     private void onApplied(Operation entry, long payloadBytes, long applyNanos) {
+        // A replica first learns of a drop here, and needs space for the catalog.
+        if (entry.dropsCollections()) disk.makeRoomForDrop(wal.isStalled());
         checkpoints.applied(entry, payloadBytes, applyNanos);
         if (entry.requestsChecksum()) {
             checksumWorker.capture(applier.appliedLsn());

@@ -144,7 +144,9 @@ public class ShardNode {
         }
         refuseNewerData(settings.dataDir());
         if (settings.adoptCopy()) adoptCopy(settings.dataDir());
-        return resources.openEngine(settings.dataDir(), LogSettings.DEFAULT);
+        Engine engine = resources.openEngine(settings.dataDir(), LogSettings.DEFAULT);
+        resources.engines.startDiskReserve(settings.dataDir());
+        return engine;
     }
 
     /** Checks the files that are opened after the engine, whose recovery changes the directory. */

@@ -132,6 +132,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             host.measureStoredMembers();
             host.listen();
             host.openStoredMembers();
+            host.resources.engines.startDiskReserve(directory.path());
             return host;
         } catch (RuntimeException failure) {
             host.close();

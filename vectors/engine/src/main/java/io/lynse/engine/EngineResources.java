@@ -26,6 +26,7 @@ import io.lynse.task.PeriodicTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
@@ -149,6 +150,11 @@ public final class EngineResources implements AutoCloseable {
 
     private static ScanKernels kernels(EngineSettings settings) {
         return settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK;
+    }
+
+    /** See {@link StorageResources#startDiskReserve}. */
+    public void startDiskReserve(Path directory) {
+        storage.startDiskReserve(directory);
     }
 
     public DiskBudget diskBudget() {

@@ -132,7 +132,7 @@ final class VectorDataset implements Dataset {
 
     @Override
     public void start(Dataset.Host host) {
-        flushes.pauseWhile(host.diskExhausted());
+        flushes.pauseWhile(host.diskExhausted(), host.hasPendingDrop());
         indexing.onCheckpointRequest(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications, resources.readLoad::isHigh);

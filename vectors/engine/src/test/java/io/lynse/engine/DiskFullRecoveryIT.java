@@ -212,6 +212,21 @@ class DiskFullRecoveryIT {
                         });
     }
 
+    @Test
+    void aDropOnAnExhaustedDiskTrimsTheLogOfItsRows() {
+        CollectionId dropped = engine.create("dropped");
+        for (int i = 0; i < 20; i++) engine.bulkAdd(dropped, new float[4096]);
+        full = true;
+        await().until(() -> engine.engine().health().disk().isExhausted());
+
+        engine.drop(dropped);
+
+        await().until(() -> engine.engine().log().firstLsn().value() > 10);
+        full = false;
+        engine.reopen();
+        assertThat(engine.engine().quarantine()).isNull();
+    }
+
     /** Fills the disk and takes a checkpoint, whose writes to the given collections fail. */
     private void fillDisk(CollectionId... affected) {
         full = true;

@@ -163,6 +163,15 @@ class DiskGuardIT {
     }
 
     @Test
+    void rejectionNamesTheFreeSpaceAtWhichWritesResume() {
+        setFreeSpaceAndAwait(9 * MIB, DiskLevel.FULL);
+        setFreeSpaceAndAwait(10 * MIB + 1, DiskLevel.FULL);
+
+        assertThatThrownBy(() -> apply(EntryType.WRITE_ROWS, rows(3)))
+                .hasMessageContaining(String.valueOf(11 * MIB));
+    }
+
+    @Test
     void dropFreesSpaceEvenWithoutSpaceForCheckpoint() {
         engine.checkpoint();
         Path collectionDirectory = directory.resolve("collections/1");

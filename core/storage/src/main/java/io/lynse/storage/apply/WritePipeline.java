@@ -3,6 +3,7 @@ package io.lynse.storage.apply;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.DatasetFiles;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -38,6 +40,7 @@ public final class WritePipeline implements AutoCloseable {
     private static final String MEMBER_WRITE_MESSAGE =
             "this node is a member of a shard group: writes must go through the group's primary";
     static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final Duration STALL_POLL_INTERVAL = Duration.ofMillis(20);
     private static final int ENTRY_OVERHEAD_BYTES = 1024; // approximate object overhead per entry
 
     private final WriteAheadLog wal;
@@ -50,6 +53,7 @@ public final class WritePipeline implements AutoCloseable {
     // Keeps the apply queue in log order, and blocks appends during truncation.
     private final ReentrantLock appendLock = new ReentrantLock();
     private boolean stopped;
+    private volatile Lsn lastDropLsn = Lsn.NONE;
 
     public WritePipeline(
             WriteAheadLog wal,
@@ -89,11 +93,15 @@ public final class WritePipeline implements AutoCloseable {
     AdmittedEntry admit(ParsedEntry entry) {
         LynseError invalid = entry.decoded().entry().invalidReason();
         if (invalid != null) throw new LynseException(invalid);
+        boolean isDrop = entry.decoded().entry().dropsCollections();
+        if (isDrop) makeRoomForDrop();
         // Checked again later; failing here avoids queuing behind a blocked append.
         if (wal.isStalled()) throw new LynseException(logStalledError());
-        long bytes = entry.payload().remaining() + (long) ENTRY_OVERHEAD_BYTES;
+        // Writes that wait for disk space may fill the queue until the drop is applied.
+        boolean skipsQueue = isDrop && disk.isExhausted();
+        long bytes = skipsQueue ? 0 : entry.payload().remaining() + (long) ENTRY_OVERHEAD_BYTES;
         try {
-            if (!budget.acquire(bytes, queueWait)) {
+            if (!skipsQueue && !budget.acquire(bytes, queueWait)) {
                 throw new LynseException(
                         new LynseError.Overloaded("too many writes are waiting", RETRY_AFTER));
             }
@@ -103,6 +111,20 @@ public final class WritePipeline implements AutoCloseable {
                     unavailable("the write was interrupted before it was appended"), interrupted);
         }
         return new AdmittedEntry(entry, bytes, budget);
+    }
+
+    /** Releases the disk reserve if necessary, and gives a stalled log time to retry. */
+    private void makeRoomForDrop() {
+        disk.makeRoomForDrop(wal.isStalled());
+        Deadline deadline = Deadline.after(queueWait);
+        while (wal.isStalled() && !deadline.passed() && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(STALL_POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** Returns whether a drop that this node has accepted is not applied yet. */
+    public boolean hasPendingDrop() {
+        return lastDropLsn.compareTo(applier.appliedLsn()) > 0;
     }
 
     /**
@@ -211,7 +233,9 @@ public final class WritePipeline implements AutoCloseable {
     private Lsn append(Epoch epoch, ParsedEntry entry) {
         applyThread.beforeAppend(wal.lastLsn());
         try {
-            return wal.append(epoch, entry.type(), entry.version(), entry.payload());
+            Lsn lsn = wal.append(epoch, entry.type(), entry.version(), entry.payload());
+            if (entry.decoded().entry().dropsCollections()) lastDropLsn = lsn;
+            return lsn;
         } catch (RuntimeException failed) {
             applyThread.cancelAppend();
             throw failed;

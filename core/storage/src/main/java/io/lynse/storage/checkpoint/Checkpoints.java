@@ -425,6 +425,18 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return leases.stream().map(Lease::checkpointLsn).toList();
     }
 
+    /**
+     * Writes only the catalog. On a low disk, also trims the log that only dropped collections
+     * needed.
+     */
+    @GuardedBy("checkpointLock")
+    private void freeDroppedData() {
+        WrittenCatalog written = writeCatalog(source);
+        if (!diskLow.getAsBoolean()) return;
+        covered = coveredOnDisk(written.image.state(), written.flushedLsns);
+        trim();
+    }
+
     private void run() {
         while (true) {
             Action now = takeRequest();
@@ -443,11 +455,11 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                 // interval, because the log has all data.
                 switch (diskFull.getAsBoolean() ? Action.TRIM : now) {
                     case ALL -> checkpoint(source, _ -> true);
-                    case CATALOG -> writeCatalog(source);
+                    case CATALOG -> freeDroppedData();
                     case TRIM -> {
                         trim();
                         // The catalog is small, and a drop frees no space until it is written.
-                        if (files.hasDroppedDirectories()) writeCatalog(source);
+                        if (files.hasDroppedDirectories()) freeDroppedData();
                     }
                     case NOTHING ->
                             throw new IllegalStateException(

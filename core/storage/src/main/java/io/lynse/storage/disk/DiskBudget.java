@@ -23,6 +23,23 @@ public final class DiskBudget {
 
     private final Map<Path, LongSupplier> reservations = new ConcurrentHashMap<>();
     private volatile @Nullable Cache cache;
+    private volatile @Nullable DiskReserve dropReserve;
+
+    public void setDropReserve(DiskReserve reserve) {
+        dropReserve = reserve;
+    }
+
+    /** See {@link DiskReserve#releasedBytes}. */
+    long releasedForDropsBytes() {
+        DiskReserve current = dropReserve;
+        return current == null ? 0 : current.releasedBytes();
+    }
+
+    /** See {@link DiskReserve#releaseForDrop}. */
+    void releaseForDrop(boolean logStalled, long freeBytes) {
+        DiskReserve current = dropReserve;
+        if (current != null) current.releaseForDrop(logStalled, freeBytes);
+    }
 
     public void setCache(Cache cache) {
         this.cache = cache;
@@ -33,8 +50,13 @@ public final class DiskBudget {
         return current == null ? 0 : current.bytes();
     }
 
-    /** Returns the bytes that all receivers will still write. */
+    /** Returns the free bytes that are set aside for receivers and for drops. */
     public long reservedBytes() {
+        return incomingBytes() + releasedForDropsBytes();
+    }
+
+    /** Returns the bytes that all receivers will still write. */
+    long incomingBytes() {
         return reservations.values().stream().mapToLong(LongSupplier::getAsLong).sum();
     }
 

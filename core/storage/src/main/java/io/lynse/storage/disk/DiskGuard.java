@@ -68,14 +68,14 @@ public final class DiskGuard implements AutoCloseable {
         return level;
     }
 
-    /** Returns the free space at the last check, in bytes. */
+    /** Returns the free space at the last check, without that of a released {@link DiskReserve}. */
     public long freeBytes() {
         return free;
     }
 
     /** Returns what new data can use above the soft watermark. The cache counts as free. */
     public long spareBytes() {
-        return free - watermarks.softFreeBytes() - budget.reservedBytes() + budget.cacheBytes();
+        return free - watermarks.softFreeBytes() - budget.incomingBytes() + budget.cacheBytes();
     }
 
     public Watermarks watermarks() {
@@ -104,20 +104,26 @@ public final class DiskGuard implements AutoCloseable {
                         || watermarks.fits(free, needed - budget.cacheBytes()))) {
             return null;
         }
+        long required = watermarks.requiredFreeBytes(level, needed);
         return new LynseError.Unavailable(
                 "the disk of this node is full: "
                         + free
-                        + " bytes are free, and "
-                        + watermarks.hardFreeBytes()
-                        + " must remain free; reads, deletes, compaction and drops still work",
+                        + " bytes are free, but this write requires "
+                        + required
+                        + "; reads, deletes, compaction and drops still work",
                 RETRY_AFTER);
+    }
+
+    /** Releases the {@link DiskReserve} if a drop needs its space. */
+    public void makeRoomForDrop(boolean logStalled) {
+        budget.releaseForDrop(logStalled, free);
     }
 
     /** Checks the free space now. Must not be called concurrently. */
     void checkFreeSpace() {
         try {
             budget.reclaim(disk, watermarks);
-            long now = disk.freeBytes();
+            long now = Math.max(0, disk.freeBytes() - budget.releasedForDropsBytes());
             DiskLevel before = level;
             DiskLevel next = watermarks.next(before, now);
             free = now;

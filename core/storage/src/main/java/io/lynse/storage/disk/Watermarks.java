@@ -63,6 +63,12 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
         return freeBytes - moreBytes >= hardFreeBytes;
     }
 
+    /** Returns the free space at which a disk at this level accepts this many more bytes. */
+    long requiredFreeBytes(DiskLevel level, long moreBytes) {
+        long resumeBytes = level == DiskLevel.FULL ? recoveryThreshold(hardFreeBytes) : 0;
+        return Math.max(resumeBytes, hardFreeBytes + moreBytes);
+    }
+
     /** Returns the free space at which a disk returns to {@link DiskLevel#OK} from any level. */
     public long recoveredFreeBytes() {
         return recoveryThreshold(softFreeBytes);

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes frames to the segment files, creates the files on demand, and fsyncs them. Used only by
@@ -36,6 +37,7 @@ final class GroupCommitWriter {
     private long writtenBytes;
     private long syncs;
     private volatile boolean stalled;
+    private volatile BooleanSupplier diskFull = () -> false;
     private boolean retryOnDiskFull = true; // Guarded by the lock.
 
     /**
@@ -58,20 +60,25 @@ final class GroupCommitWriter {
                     });
             dirty.add(segment);
             writtenBytes += run.end() - run.offset;
-            if (run.end() > segment.header.capacity() / 2 && !isBulkLoad()) {
+            if (run.end() > segment.header.capacity() / 2 && !skipsPreallocation()) {
                 files.prepareNext(segment.header.capacity());
             }
         }
     }
 
     private void create(Segment segment) throws IOException {
-        files.create(segment, isBulkLoad());
+        files.create(segment, skipsPreallocation());
         writtenBytes = 0;
         syncs = 0;
     }
 
-    private boolean isBulkLoad() {
-        return files.isBulkLoad(writtenBytes / (syncs + 1));
+    private boolean skipsPreallocation() {
+        return stalled || diskFull.getAsBoolean() || files.isBulkLoad(writtenBytes / (syncs + 1));
+    }
+
+    /** Any thread may call this. */
+    void skipPreallocationWhile(BooleanSupplier full) {
+        diskFull = full;
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * The single thread that writes and fsyncs the log. It uses group commit: it takes all pending
@@ -184,6 +185,10 @@ final class LogThread {
     /** Returns whether writes are stalled because the disk is full. */
     boolean isStalled() {
         return writer.isStalled();
+    }
+
+    void skipPreallocationWhile(BooleanSupplier diskFull) {
+        writer.skipPreallocationWhile(diskFull);
     }
 
     /** Makes all entries durable, stops the thread and waits for it. Call without the lock. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -403,6 +404,14 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     public boolean isStalled() {
         return thread.isStalled();
+    }
+
+    /**
+     * Creates sparse segments while the condition is true, so that the log takes only the space of
+     * its entries.
+     */
+    public void skipPreallocationWhile(BooleanSupplier diskFull) {
+        thread.skipPreallocationWhile(diskFull);
     }
 
     /**

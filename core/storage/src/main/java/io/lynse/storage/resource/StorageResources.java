@@ -1,7 +1,12 @@
 package io.lynse.storage.resource;
 
 import io.lynse.storage.disk.DiskBudget;
+import io.lynse.storage.disk.DiskReserve;
+import io.lynse.storage.disk.DiskSpace;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
@@ -23,6 +28,7 @@ public final class StorageResources implements AutoCloseable {
     private final RateLimiter scrubRate;
     private final Duration scrubInterval;
     private final boolean scrubsPeriodically;
+    private volatile @Nullable DiskReserve diskReserve;
 
     /**
      * @param scrubBytesPerSecond the limit for all stores together; 0 scrubs only on request
@@ -55,6 +61,16 @@ public final class StorageResources implements AutoCloseable {
         return checksums.newGroup();
     }
 
+    /** Keeps a {@link DiskReserve} in the node's locked data directory. Call at most once. */
+    public void startDiskReserve(Path directory) {
+        var reserve = new DiskReserve(directory, DiskSpace.of(directory));
+        diskReserve = reserve;
+        diskBudget.setDropReserve(reserve);
+        TaskGroup tasks = newDiskCheckTasks();
+        tasks.execute(reserve::check);
+        tasks.repeat(reserve::check, Duration.ofSeconds(1));
+    }
+
     public DiskBudget diskBudget() {
         return diskBudget;
     }
@@ -74,6 +90,8 @@ public final class StorageResources implements AutoCloseable {
     @Override
     public void close() {
         checkpoints.close();
+        DiskReserve reserve = diskReserve;
+        if (reserve != null) reserve.close();
         diskChecks.close();
         scrubs.close();
         checksums.close();

@@ -153,7 +153,7 @@ final class CollectionState implements FlushCycle.Owner {
     /** See {@link Collection#writeAndDelete}. */
     Ids write(Lsn lsn, RowBatch batch, long clock, Ids deleted) {
         long bytes = RowTable.estimateBytes(batch, elementType);
-        flushScheduler.budget().awaitCapacity(bytes);
+        flushScheduler.awaitCapacity(bytes);
         return apply(
                 lsn,
                 () -> {
@@ -184,7 +184,7 @@ final class CollectionState implements FlushCycle.Owner {
     /** See {@link Collection#change}. */
     long change(Lsn lsn, RowChange change, long clock) {
         long bytes = RowChangePlan.estimateBytes(change, view.dimension(), elementType);
-        flushScheduler.budget().awaitCapacity(bytes);
+        flushScheduler.awaitCapacity(bytes);
         return apply(
                 lsn,
                 () -> {
@@ -215,7 +215,7 @@ final class CollectionState implements FlushCycle.Owner {
                         copies.dimension(),
                         elementType,
                         copies.contentBytes());
-        flushScheduler.budget().awaitCapacity(bytes);
+        flushScheduler.awaitCapacity(bytes);
         apply(
                 lsn,
                 () -> {
@@ -236,7 +236,7 @@ final class CollectionState implements FlushCycle.Owner {
     /** See {@link Collection#purge}. */
     void purge(Lsn lsn, Ids ids, VectorChanges removal) {
         long bytes = Memtable.estimateBytes(ids.size(), view.dimension(), elementType, 0);
-        flushScheduler.budget().awaitCapacity(bytes);
+        flushScheduler.awaitCapacity(bytes);
         apply(
                 lsn,
                 () -> {
@@ -260,7 +260,7 @@ final class CollectionState implements FlushCycle.Owner {
                         view.dimension(),
                         elementType,
                         EncodedAttachments.addedBytes(batch, stored));
-        flushScheduler.budget().awaitCapacity(bytes);
+        flushScheduler.awaitCapacity(bytes);
         apply(
                 lsn,
                 () -> {

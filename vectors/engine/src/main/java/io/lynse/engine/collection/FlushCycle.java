@@ -125,7 +125,9 @@ final class FlushCycle implements MemtableBudget.Holder {
                 rows != null && owner.isOpen() && isFull(rows.active());
                 rows = owner.rows()) {
             if (!flushing) schedule(true);
-            await();
+            if (scheduler.isBackpressureSuspended()) return;
+            scheduler.observer().onWait();
+            FlushScheduler.awaitBriefly(changed);
         }
     }
 

@@ -4,6 +4,8 @@ import io.lynse.engine.memtable.ChunkPool;
 import io.lynse.storage.resource.TaskGroup;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,6 +22,7 @@ public final class FlushScheduler implements AutoCloseable {
     private final FlushObserver observer;
     private final TaskGroup tasks;
     private volatile BooleanSupplier diskFull = () -> false;
+    private volatile BooleanSupplier hasPendingDrop = () -> false;
 
     /** Uses shared resources, which stay open when this is closed. */
     public FlushScheduler(
@@ -69,11 +72,41 @@ public final class FlushScheduler implements AutoCloseable {
     }
 
     /**
-     * Postpones flushes while the condition is true. A flush on a full disk would fail its
-     * collection, and unflushed rows are safe in the log.
+     * Postpones flushes while the disk is full. A flush on a full disk would fail its collection,
+     * and unflushed rows are safe in the log.
      */
-    public void pauseWhile(BooleanSupplier diskFull) {
+    public void pauseWhile(BooleanSupplier diskFull, BooleanSupplier hasPendingDrop) {
         this.diskFull = diskFull;
+        this.hasPendingDrop = hasPendingDrop;
+    }
+
+    /**
+     * Returns whether entries must be applied without waiting for a flush, because the flush waits
+     * for the space that a later drop frees. A full disk rejects new rows, so the write queue
+     * bounds the excess.
+     */
+    public boolean isBackpressureSuspended() {
+        return diskFull.getAsBoolean() && hasPendingDrop.getAsBoolean();
+    }
+
+    /** Blocks until the bytes fit in the memtable budget. Call without any collection lock. */
+    public void awaitCapacity(long bytes) {
+        budget().awaitCapacity(bytes, this::isBackpressureSuspended);
+    }
+
+    /**
+     * Waits for a signal, or until {@link #isBackpressureSuspended} is due for another check. Keeps
+     * the interrupt status.
+     */
+    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    public static void awaitBriefly(Condition condition) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            condition.await(DISK_FULL_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interruption) {
+            interrupted = true;
+        }
+        if (interrupted) Thread.currentThread().interrupt();
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits the total size of all memtables on a node. A write that would exceed the limit requests a
@@ -100,11 +101,11 @@ public final class MemtableBudget {
     }
 
     /**
-     * Blocks until the bytes fit in the budget. Call without any collection lock, because flushes
-     * need those locks.
+     * Blocks until the bytes fit in the budget, or backpressure is suspended. Call without any
+     * collection lock, because flushes need those locks.
      */
-    public void awaitCapacity(long bytes) {
-        while (true) {
+    void awaitCapacity(long bytes, BooleanSupplier suspended) {
+        while (!suspended.getAsBoolean()) {
             List<Holder> toFlush;
             long seen;
             lock.lock();
@@ -119,7 +120,8 @@ public final class MemtableBudget {
             toFlush.forEach(Holder::requestFlush);
             lock.lock();
             try {
-                while (seen == releaseCount) released.awaitUninterruptibly();
+                while (seen == releaseCount && !suspended.getAsBoolean())
+                    FlushScheduler.awaitBriefly(released);
             } finally {
                 lock.unlock();
             }

@@ -47,7 +47,7 @@ class MemtableBudgetTest {
     @Test
     void admitsWriteThatFits() {
         new FakeMemtable("a", new ArrayList<>(), 60);
-        budget.awaitCapacity(40);
+        budget.awaitCapacity(40, () -> false);
         assertThat(waits).hasValue(0);
     }
 
@@ -56,7 +56,7 @@ class MemtableBudgetTest {
         var flushed = new ArrayList<String>();
         new FakeMemtable("small", flushed, 10);
         new FakeMemtable("large", flushed, 80);
-        budget.awaitCapacity(40);
+        budget.awaitCapacity(40, () -> false);
         assertThat(flushed).containsExactly("large");
         assertThat(waits).hasValue(1);
     }
@@ -66,7 +66,7 @@ class MemtableBudgetTest {
         var flushed = new ArrayList<String>();
         new FakeMemtable("small", flushed, 30);
         new FakeMemtable("large", flushed, 60);
-        budget.awaitCapacity(90);
+        budget.awaitCapacity(90, () -> false);
         assertThat(flushed).containsExactly("large", "small");
     }
 
@@ -85,13 +85,13 @@ class MemtableBudgetTest {
                     }
                 };
         shared.report(holder, 100 * mib, 50 * mib);
-        shared.awaitCapacity(mib);
+        shared.awaitCapacity(mib, () -> false);
         assertThat(flushes).hasValue(0);
         assertThat(shared.isTooLarge(100 * mib)).isFalse();
 
         MemoryAccount reads = pool.open(MemoryUse.READ_REQUESTS);
         reads.add(190 * mib);
-        shared.awaitCapacity(mib);
+        shared.awaitCapacity(mib, () -> false);
 
         assertThat(flushes).hasValue(1);
         assertThat(shared.isTooLarge(100 * mib)).isTrue();
@@ -102,9 +102,9 @@ class MemtableBudgetTest {
     @Test
     void admitsOversizedWriteWhenMemtablesAreEmpty() {
         var flushed = new ArrayList<String>();
-        budget.awaitCapacity(1_000);
+        budget.awaitCapacity(1_000, () -> false);
         new FakeMemtable("a", flushed, 1);
-        budget.awaitCapacity(1_000);
+        budget.awaitCapacity(1_000, () -> false);
         assertThat(flushed).containsExactly("a");
     }
 }

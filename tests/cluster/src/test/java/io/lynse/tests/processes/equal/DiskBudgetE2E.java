@@ -34,6 +34,7 @@ class DiskBudgetE2E {
 
     private static final long MIB = 1 << 20;
     private static final long SOFT_BYTES = 12 * MIB;
+    private static final long RESERVE_BYTES = 64 * MIB;
     private static final Map<String, String> WATERMARKS =
             Map.of("LYNSE_DISK_SOFT_FREE", "12MB", "LYNSE_DISK_HARD_FREE", "10MB");
 
@@ -63,7 +64,7 @@ class DiskBudgetE2E {
             cluster.node(3).kill();
             // Each node has three of the four groups, so one more group would fill its disk.
             List<MemoryDisk> tight = disks.subList(1, 3);
-            for (MemoryDisk disk : tight) disk.leaveFree(disk.usedBytes() / 3);
+            for (MemoryDisk disk : tight) disk.leaveFree((disk.usedBytes() - RESERVE_BYTES) / 3);
 
             await().atMost(TIMEOUT)
                     .untilAsserted(
