@@ -162,7 +162,11 @@ public final class MemtableSnapshot {
     public @Nullable RowLocation locate(int slot, int dimension) {
         int vector = vector(currentVersion(slot));
         if (vector == Memtable.NO_VECTOR) return null;
-        return new RowLocation(new MemtableView(this, dimension, null).rows(), vector);
+        return new RowLocation(rows(dimension), vector);
+    }
+
+    MemtableRows rows(int dimension) {
+        return new MemtableRows(this, dimension);
     }
 
     /** Returns the slot for which a vector was written. */
@@ -179,11 +183,11 @@ public final class MemtableSnapshot {
         return elements;
     }
 
-    List<ViewPart.VectorBlock> vectorBlocks() {
-        var blocks = new ArrayList<ViewPart.VectorBlock>();
+    List<VectorBlock> vectorBlocks() {
+        var blocks = new ArrayList<VectorBlock>();
         for (int from = 0; from < vectorCount; from += rowsPerChunk) {
             blocks.add(
-                    new ViewPart.VectorBlock(
+                    new VectorBlock(
                             chunks[from / rowsPerChunk],
                             from,
                             Math.min(rowsPerChunk, vectorCount - from)));

@@ -1,14 +1,10 @@
 package io.lynse.engine.memtable;
 
-import io.lynse.engine.row.RowHash;
 import io.lynse.model.ElementType;
-import io.lynse.model.attachment.EncodedAttachments;
 
-import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
@@ -78,7 +74,7 @@ public final class MemtableView implements ViewPart {
         FixedBitSet rows = withMainVector;
         if (rows != null) return rows;
         rows = new FixedBitSet(Math.max(1, size()));
-        var reader = new Rows();
+        var reader = memtable.rows(dimension);
         for (int row = 0; row < size(); row++) {
             if (!reader.attachments(row).lacksMain()) rows.set(row);
         }
@@ -98,7 +94,7 @@ public final class MemtableView implements ViewPart {
 
     @Override
     public PartRows rows() {
-        return new Rows();
+        return memtable.rows(dimension);
     }
 
     @Override
@@ -124,62 +120,5 @@ public final class MemtableView implements ViewPart {
         return above == null
                 ? state
                 : above.rows().applyOverride(above.overlay().slotForFrozen(slot), state);
-    }
-
-    private final class Rows implements PartRows {
-
-        private float @Nullable [] vector; // Allocated on first use.
-
-        @Override
-        public BytesRef key(int row) {
-            return memtable.key(memtable.owner(row));
-        }
-
-        @Override
-        public byte[] fields(int row) {
-            return memtable.fields(memtable.currentVersion(memtable.owner(row)));
-        }
-
-        @Override
-        public EncodedAttachments attachments(int row) {
-            return completeAttachments(row).withoutContents();
-        }
-
-        @Override
-        public @Nullable ByteBuffer multivectorContent(int row, String field) {
-            return completeAttachments(row).content(field);
-        }
-
-        private EncodedAttachments completeAttachments(int row) {
-            return memtable.attachments(memtable.currentVersion(memtable.owner(row)));
-        }
-
-        @Override
-        public long clock(int row) {
-            return memtable.clock(memtable.owner(row));
-        }
-
-        @Override
-        public int place(int row) {
-            return memtable.place(memtable.owner(row));
-        }
-
-        @Override
-        public long hash(int row) {
-            return RowHash.withAttachments(
-                    RowHash.of(key(row), vector(row), new BytesRef(fields(row))), attachments(row));
-        }
-
-        @Override
-        public float[] vector(int row) {
-            if (vector == null) vector = new float[dimension];
-            memtable.copyRow(row, vector);
-            return vector;
-        }
-
-        @Override
-        public float[] verifiedVector(int row) {
-            return vector(row);
-        }
     }
 }

@@ -29,7 +29,7 @@ public interface VectorPart {
      * Returns all vectors in row order, or null if they are not directly addressable. In that case,
      * read them with {@link #rows}.
      */
-    @Nullable List<ViewPart.VectorBlock> vectorBlocks();
+    @Nullable List<VectorBlock> vectorBlocks();
 
     /** Returns a reader for the keys and vectors of individual rows. */
     VectorRows rows();

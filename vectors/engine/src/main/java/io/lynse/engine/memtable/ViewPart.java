@@ -3,8 +3,6 @@ package io.lynse.engine.memtable;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-import java.lang.foreign.MemorySegment;
-
 /**
  * One part of a view: a Lucene segment or a memtable. Rows are numbered from 0. Rows that are
  * obsolete in this view (replaced or compacted) keep their numbers but are masked. Thread-safe.
@@ -13,15 +11,6 @@ import java.lang.foreign.MemorySegment;
  * not for every scanned row.
  */
 public sealed interface ViewPart extends VectorPart permits SegmentView, MemtableView {
-
-    /**
-     * A contiguous block of vectors.
-     *
-     * @param memory the vectors in row order, little-endian, with the type given by {@link
-     *     ViewPart#elements}
-     * @param from the number of the block's first row in the part
-     */
-    record VectorBlock(MemorySegment memory, int from, int rows) {}
 
     /** Returns whether the row is not obsolete. It may still have a tombstone. */
     boolean isStored(int row);

@@ -6,9 +6,9 @@ import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.index.hnsw.VectorDocs;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorBlock;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.VectorRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 
@@ -63,10 +63,8 @@ record FieldPart(
     }
 
     @Override
-    public @Nullable List<ViewPart.VectorBlock> vectorBlocks() {
-        return packed == null
-                ? null
-                : List.of(new ViewPart.VectorBlock(packed.memory(), 0, size()));
+    public @Nullable List<VectorBlock> vectorBlocks() {
+        return packed == null ? null : List.of(new VectorBlock(packed.memory(), 0, size()));
     }
 
     @Override

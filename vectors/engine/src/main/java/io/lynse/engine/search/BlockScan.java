@@ -3,9 +3,9 @@ package io.lynse.engine.search;
 import io.lynse.engine.index.kernels.ScanKernel;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.ScanPacer;
+import io.lynse.engine.memtable.VectorBlock;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.VectorRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 
@@ -41,7 +41,7 @@ final class BlockScan {
     private final Metric metric;
     private final List<PartScan> pass;
     private final float[][] queries;
-    private final @Nullable List<ViewPart.VectorBlock> blocks;
+    private final @Nullable List<VectorBlock> blocks;
     private final VectorRows rows;
     private final int rowBytes;
     private final int blockRows;
@@ -77,7 +77,7 @@ final class BlockScan {
             copyAndScan(from, to);
             return;
         }
-        for (ViewPart.VectorBlock block : blocks) {
+        for (VectorBlock block : blocks) {
             int first = Math.max(from, block.from());
             int end = Math.min(to, block.from() + block.rows());
             scan(block.memory(), (long) (first - block.from()) * rowBytes, first, end - first);

@@ -12,6 +12,7 @@ import io.lynse.engine.index.kernels.SegmentHits;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.index.kernels.Workers;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorBlock;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.VectorRows;
 import io.lynse.engine.memtable.ViewPart;
@@ -262,7 +263,7 @@ final class ExactSearch {
             if (part.accepts(row)) accepted[count++] = row;
         }
         VectorPart vectors = part.part();
-        List<ViewPart.VectorBlock> blocks = vectors.vectorBlocks();
+        List<VectorBlock> blocks = vectors.vectorBlocks();
         if (blocks == null || blocks.size() != 1 || !ScanOptions.supports(metric)) {
             var pacer = new ScanPacer(scan.query().length);
             for (int i = 0; i < count; i++) {
