@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.compute.TimeSlice;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
-import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.MappingBudget;

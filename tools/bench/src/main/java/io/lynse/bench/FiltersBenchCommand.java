@@ -1,6 +1,6 @@
 package io.lynse.bench;
 
-import io.lynse.engine.index.hnsw.SidecarDirectory;
+import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.files.FileTrees;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;

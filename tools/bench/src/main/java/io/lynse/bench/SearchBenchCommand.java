@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import io.lynse.bench.cluster.SearchWorkload;
 import io.lynse.bench.cluster.SearchWorkload.Searches;
-import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;

@@ -2,14 +2,14 @@ package io.lynse.engine;
 
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
-import io.lynse.engine.codeindex.CodeIndexKey;
-import io.lynse.engine.codeindex.CodeIndexSpec;
-import io.lynse.engine.codeindex.CodeIndexer;
-import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.derived.codes.CodeIndexKey;
+import io.lynse.engine.derived.codes.CodeIndexSpec;
+import io.lynse.engine.derived.codes.CodeIndexer;
+import io.lynse.engine.derived.codes.IndexedVectors;
 import io.lynse.engine.named.NamedVectorSearcher;
+import io.lynse.engine.view.ReadView;
 import io.lynse.model.CollectionId;
 import io.lynse.model.attachment.VectorField;
 

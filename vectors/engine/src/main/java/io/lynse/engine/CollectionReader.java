@@ -1,14 +1,14 @@
 package io.lynse.engine;
 
 import io.lynse.engine.blob.BlobReader;
-import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.filter.ValueReader;
-import io.lynse.engine.index.hnsw.IndexStats;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.inverted.sparse.SparseSearcher;
+import io.lynse.engine.inverted.text.TextSearcher;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.PageReader;
 import io.lynse.engine.read.RowReader;
@@ -20,8 +20,8 @@ import io.lynse.engine.search.BatchPlan;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.Searcher;
-import io.lynse.engine.sparse.SparseSearcher;
-import io.lynse.engine.text.TextSearcher;
+import io.lynse.engine.vector.hnsw.IndexStats;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -4,17 +4,17 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
-import io.lynse.engine.codeindex.CodeIndexer;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.derived.codes.CodeIndexer;
+import io.lynse.engine.derived.files.IndexDeclarations;
+import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.flush.FlushObserver;
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.index.hnsw.IndexStats;
-import io.lynse.engine.indexfile.IndexDeclarations;
-import io.lynse.engine.indexfile.StoredIndexes;
 import io.lynse.engine.read.PurgeScan;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -657,7 +657,7 @@ public final class Engine implements AutoCloseable {
         return dataset().reads.scanCost(id);
     }
 
-    /** See {@link io.lynse.engine.memtable.ReadView#segmentReads}. */
+    /** See {@link io.lynse.engine.view.ReadView#segmentReads}. */
     public long segmentReads(CollectionId id) {
         return dataset().views.withView(id, (_, view) -> view.segmentReads());
     }

@@ -1,6 +1,6 @@
 package io.lynse.engine;
 
-import io.lynse.engine.index.BudgetUsage;
+import io.lynse.engine.resources.BudgetUsage;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;

@@ -2,10 +2,10 @@ package io.lynse.engine;
 
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.RowFinder;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.RowFinder;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;

@@ -1,9 +1,9 @@
 package io.lynse.engine;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.index.hnsw.AttachedVectors;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.vector.hnsw.AttachedVectors;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;

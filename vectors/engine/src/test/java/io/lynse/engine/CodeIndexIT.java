@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushObserver;
-import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.index.hnsw.IndexState.Phase;
+import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexState.Phase;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;

@@ -3,8 +3,8 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.index.Distances;
 import io.lynse.engine.search.FilterCodeCache;
+import io.lynse.engine.vector.Distances;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;

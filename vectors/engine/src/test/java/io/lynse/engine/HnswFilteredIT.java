@@ -2,8 +2,8 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.row.RowDocument;
+import io.lynse.engine.vector.hnsw.GraphSearch;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;

@@ -2,12 +2,11 @@ package io.lynse.engine;
 
 import static io.lynse.engine.HnswFixture.ROWS;
 import static io.lynse.engine.HnswFixture.build;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.index.hnsw.IndexState.Phase;
+import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexState.Phase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;

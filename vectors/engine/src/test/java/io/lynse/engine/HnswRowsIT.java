@@ -5,11 +5,10 @@ import static io.lynse.engine.HnswFixture.K;
 import static io.lynse.engine.HnswFixture.ROWS;
 import static io.lynse.engine.HnswFixture.build;
 import static io.lynse.engine.HnswFixture.nearest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.index.Distances;
+import io.lynse.engine.vector.Distances;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;

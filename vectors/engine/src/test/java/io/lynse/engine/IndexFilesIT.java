@@ -2,19 +2,18 @@ package io.lynse.engine;
 
 import static io.lynse.engine.IndexedWorkload.BATCH_ROWS;
 import static io.lynse.engine.IndexedWorkload.KEYS;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.crash.ChildJvm;
-import io.lynse.engine.fieldindex.FieldIndexKey;
-import io.lynse.engine.fieldindex.FieldPath;
+import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.index.hnsw.SidecarDirectory;
-import io.lynse.engine.indexfile.StoredIndexes;
-import io.lynse.engine.postings.IndexFile;
+import io.lynse.engine.inverted.field.FieldIndexKey;
+import io.lynse.engine.inverted.field.FieldPath;
+import io.lynse.engine.inverted.postings.IndexFile;
 import io.lynse.engine.read.StampIndex;
+import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;

@@ -3,9 +3,9 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.index.graph.GraphCodes;
-import io.lynse.engine.index.graph.Links;
-import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.vector.graph.Links;
+import io.lynse.engine.vector.graph.scoring.GraphCodes;
+import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;

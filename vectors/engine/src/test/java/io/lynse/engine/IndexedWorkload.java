@@ -1,12 +1,12 @@
 package io.lynse.engine;
 
 import io.lynse.analysis.Analysis;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.fieldindex.ValueIndexKey;
 import io.lynse.engine.filter.FilterIndexes;
-import io.lynse.engine.postings.PostingsKey;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.field.ValueIndexKey;
+import io.lynse.engine.inverted.postings.PostingsKey;
+import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.engine.read.StampIndex;
-import io.lynse.engine.text.TextIndexKey;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;

@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.index.graph.HardData;
+import io.lynse.engine.vector.graph.HardData;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;

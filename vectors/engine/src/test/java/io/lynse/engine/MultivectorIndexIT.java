@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.indexfile.StoredIndexes;
+import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;

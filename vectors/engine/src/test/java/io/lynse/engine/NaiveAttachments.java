@@ -2,11 +2,11 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.kernels.FlatScanner;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;

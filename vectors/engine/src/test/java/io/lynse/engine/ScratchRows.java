@@ -4,7 +4,7 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;

@@ -2,8 +2,8 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.kernels.FlatScanner;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;

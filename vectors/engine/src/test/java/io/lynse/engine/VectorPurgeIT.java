@@ -3,9 +3,9 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.inverted.sparse.SparseIndexKey;
 import io.lynse.engine.multivector.MultivectorIndexKey;
 import io.lynse.engine.read.PurgeScan;
-import io.lynse.engine.sparse.SparseIndexKey;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;

@@ -372,9 +372,7 @@ final class ArchitectureRules {
     private ArchitectureRule acyclic(String module, String offender) {
         return new ArchitectureRule(
                 "the features of " + module + " form no cycle",
-                slices().matching(layout.root() + "." + module + ".(*)..")
-                        .should()
-                        .beFreeOfCycles(),
+                slices().assignedFrom(layout.featuresOf(module)).should().beFreeOfCycles(),
                 offender);
     }
 

@@ -1,6 +1,8 @@
 package io.lynse.tests.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 import java.util.List;
 import java.util.Map;
@@ -28,10 +30,15 @@ record Layout(String root) {
      */
     private static final Set<String> SHARED =
             Set.of(
-                    "engine.index.kernels",
-                    "engine.index.codes",
-                    "engine.index.ivf",
-                    "engine.index.hnsw");
+                    "engine.vector.kernels",
+                    "engine.vector.codes",
+                    "engine.vector.ivf",
+                    "engine.vector.hnsw",
+                    "engine.vector.hnsw.codec",
+                    "engine.vector.hnsw.merge");
+
+    /** Folders that only group features. Each of their subpackages is a feature of its own. */
+    private static final Set<String> FEATURE_GROUPS = Set.of("derived", "inverted");
 
     /**
      * The modules that each module may depend on, in addition to itself and the {@link #BASE}
@@ -183,7 +190,30 @@ record Layout(String root) {
      * root package.
      */
     Optional<String> feature(JavaClass type) {
-        return part(type, 1);
+        return part(type, featureDepth(type));
+    }
+
+    private int featureDepth(JavaClass type) {
+        return part(type, 1).filter(FEATURE_GROUPS::contains).isPresent() ? 2 : 1;
+    }
+
+    /** Assigns each class of a module to its feature. */
+    SliceAssignment featuresOf(String module) {
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return module(type)
+                        .filter(module::equals)
+                        .flatMap(_ -> feature(type))
+                        .map(SliceIdentifier::of)
+                        .orElse(SliceIdentifier.ignore());
+            }
+
+            @Override
+            public String getDescription() {
+                return "the features of " + module;
+            }
+        };
     }
 
     /**
@@ -191,7 +221,7 @@ record Layout(String root) {
      * root.shard.metadata.raft.Transport}.
      */
     boolean isInternal(JavaClass type) {
-        return part(type, 2).isPresent()
+        return part(type, featureDepth(type) + 1).isPresent()
                 && !inBase(type)
                 && SHARED.stream()
                         .noneMatch(path -> type.getPackageName().equals(root + "." + path));

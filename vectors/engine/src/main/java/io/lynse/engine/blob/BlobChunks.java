@@ -1,8 +1,8 @@
 package io.lynse.engine.blob;
 
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.RowFinder;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.RowFinder;
 import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
 

@@ -2,13 +2,13 @@ package io.lynse.engine.blob;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.read.IdOrder;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.MemtableView;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

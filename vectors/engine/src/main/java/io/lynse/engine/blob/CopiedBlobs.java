@@ -1,7 +1,7 @@
 package io.lynse.engine.blob;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -2,7 +2,7 @@ package io.lynse.engine.checksum;
 
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.storage.dataset.Dataset;

@@ -2,11 +2,11 @@ package io.lynse.engine.checksum;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.blob.BlobReader;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.row.RowHash;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.MemtableView;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.storage.dataset.RowChecksum;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;

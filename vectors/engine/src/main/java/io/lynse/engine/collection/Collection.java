@@ -1,17 +1,17 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.flush.FlushScheduler;
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.GraphRequest;
-import io.lynse.engine.index.hnsw.IndexScheduler;
-import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.indexfile.StoredIndexes;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
+import io.lynse.engine.segment.SegmentSet;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.GraphRequest;
+import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.files.Closeables;
 import io.lynse.files.FileTrees;

@@ -1,9 +1,9 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.NonZeroVectorsFormat;
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.VectorsFormat;
+import io.lynse.engine.vector.NonZeroVectorsFormat;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.codec.VectorsFormat;
 import io.lynse.model.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;

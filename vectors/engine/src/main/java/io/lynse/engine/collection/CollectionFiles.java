@@ -1,13 +1,13 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.IndexScheduler;
-import io.lynse.engine.index.hnsw.RandomAccessReader;
-import io.lynse.engine.index.hnsw.SidecarDirectory;
-import io.lynse.engine.indexfile.StoredIndexes;
-import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.derived.files.StoredIndexes;
+import io.lynse.engine.segment.SegmentSet;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.RandomAccessReader;
+import io.lynse.engine.vector.hnsw.SidecarDirectory;
+import io.lynse.engine.vector.hnsw.merge.GraphMerges;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.files.DurableFiles;
 import io.lynse.files.Shortage;
 import io.lynse.memory.MemoryPlan;

@@ -1,12 +1,12 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.GraphRequest;
-import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.GraphRequest;
+import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.merge.GraphMerges;
+import io.lynse.engine.view.MemtableView;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 
 import org.apache.lucene.index.DirectoryReader;
 

@@ -1,14 +1,14 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.flush.FlushScheduler;
-import io.lynse.engine.index.hnsw.IndexScheduler;
-import io.lynse.engine.index.hnsw.SegmentGraph;
 import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.Memtable;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
+import io.lynse.engine.segment.SegmentSet;
+import io.lynse.engine.vector.hnsw.SegmentGraph;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.Shortage;

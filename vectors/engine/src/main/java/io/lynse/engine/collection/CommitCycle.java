@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CommitPin;
 

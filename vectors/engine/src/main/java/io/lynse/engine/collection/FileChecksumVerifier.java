@@ -1,9 +1,9 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.memtable.LuceneSegment;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
+import io.lynse.engine.segment.LuceneSegment;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.segment.SegmentSet;
 
 import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.CorruptIndexException;

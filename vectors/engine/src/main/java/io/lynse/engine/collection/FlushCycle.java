@@ -7,7 +7,7 @@ import io.lynse.engine.flush.MemtableBudget;
 import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.MemtableSnapshot;
-import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.segment.SegmentSet;
 import io.lynse.model.Deadline;
 
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.Overlay;
-import io.lynse.engine.memtable.RowLookup;
-import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.segment.RowLookup;
+import io.lynse.engine.segment.SegmentSet;
 
 import org.apache.lucene.index.CorruptIndexException;
 

@@ -2,7 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.memtable.Memtable;
-import io.lynse.engine.memtable.RowLocation;
+import io.lynse.engine.segment.RowLocation;
 import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;

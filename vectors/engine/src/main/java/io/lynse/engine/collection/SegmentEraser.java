@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.hnsw.ErasureBound;
-import io.lynse.engine.index.hnsw.GraphMerges;
+import io.lynse.engine.vector.hnsw.merge.ErasureBound;
+import io.lynse.engine.vector.hnsw.merge.GraphMerges;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Erasure;
 

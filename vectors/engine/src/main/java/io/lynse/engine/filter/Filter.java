@@ -1,13 +1,23 @@
 package io.lynse.engine.filter;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.fieldindex.FieldPath;
-import io.lynse.engine.fieldindex.PathReader;
-import io.lynse.engine.fieldindex.VectorPresenceKey;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.RowLocation;
+import io.lynse.engine.filter.evaluation.DeadlineChecker;
+import io.lynse.engine.filter.evaluation.DeepStack;
+import io.lynse.engine.filter.evaluation.Evaluator;
+import io.lynse.engine.filter.syntax.EmptyParts;
+import io.lynse.engine.filter.syntax.Expression;
+import io.lynse.engine.filter.syntax.ExpressionBuilder;
+import io.lynse.engine.filter.syntax.FilterSyntaxErrors;
+import io.lynse.engine.filter.syntax.ListSkippingLexer;
+import io.lynse.engine.filter.syntax.WhereLexer;
+import io.lynse.engine.filter.syntax.WhereParser;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.field.FieldPath;
+import io.lynse.engine.inverted.field.PathReader;
+import io.lynse.engine.inverted.field.VectorPresenceKey;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.segment.RowLocation;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Checksums;
@@ -192,7 +202,7 @@ public final class Filter {
     }
 
     /** Returns the fields that the condition refers to. */
-    List<FieldPath> paths() {
+    public List<FieldPath> paths() {
         return paths;
     }
 
@@ -201,7 +211,7 @@ public final class Filter {
         return patternSteps;
     }
 
-    Expression condition() {
+    public Expression condition() {
         return condition;
     }
 
@@ -342,7 +352,7 @@ public final class Filter {
      * @param reason the explanation. It is truncated, because it may quote too much text to fit in
      *     gRPC trailers.
      */
-    static LynseException invalidFilter(int position, String reason) {
+    public static LynseException invalidFilter(int position, String reason) {
         String shortened =
                 reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
         return new LynseException(

@@ -1,11 +1,14 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.filter.evaluation.DeadlineChecker;
+import io.lynse.engine.filter.plan.IndexPlan;
+import io.lynse.engine.filter.plan.MemtableTextPlan;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.MemtableView;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;

@@ -1,10 +1,12 @@
 package io.lynse.engine.filter;
 
 import io.lynse.analysis.Analysis;
-import io.lynse.engine.fieldindex.ElementIndexKey;
-import io.lynse.engine.fieldindex.ElementIndexKey.Content;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.postings.PostingsKey;
+import io.lynse.engine.filter.evaluation.Tokenizer;
+import io.lynse.engine.filter.plan.PathPlanner;
+import io.lynse.engine.inverted.field.ElementIndexKey;
+import io.lynse.engine.inverted.field.ElementIndexKey.Content;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.model.text.Language;
 
 import java.util.HashSet;

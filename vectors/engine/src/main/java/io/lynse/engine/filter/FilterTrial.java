@@ -1,10 +1,10 @@
 package io.lynse.engine.filter;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.RowFinder;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.RowFinder;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.change.CostlyFilter;

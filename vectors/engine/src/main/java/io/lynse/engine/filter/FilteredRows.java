@@ -1,6 +1,6 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,13 @@ package io.lynse.engine.filter;
 
 import io.lynse.analysis.Analysis;
 import io.lynse.analysis.Analyzer;
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.InvertedIndexBuilder;
-import io.lynse.engine.postings.PostingsKey;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.filter.evaluation.TermSplitter;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.InvertedIndexBuilder;
+import io.lynse.engine.inverted.postings.PostingsKey;
+import io.lynse.engine.segment.PartRows;
 import io.lynse.model.field.FieldPicker;
 
 import org.apache.lucene.util.BytesRef;
@@ -18,7 +19,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
- * Identifies the inverted index that serves the {@link TextMatch text matches} on one path. It has
+ * Identifies the inverted index that serves the {@code TextMatch text matches} on one path. It has
  * the terms of all strings at the path, or every prefix of them, and no positions.
  */
 public record MatchIndexKey(ElementPath path, TermSplitter splitter)
@@ -27,10 +28,10 @@ public record MatchIndexKey(ElementPath path, TermSplitter splitter)
     public static final String KIND = "match";
 
     /** A longer term is truncated, so the rows of a term with this length need a recheck. */
-    static final int TERM_BYTES_MAX = 48;
+    public static final int TERM_BYTES_MAX = 48;
 
     /** Marks the rows that have more than one string. It is not valid UTF-8, so it is no term. */
-    static final BytesRef SEVERAL_STRINGS = new BytesRef(new byte[] {(byte) 0xFF});
+    public static final BytesRef SEVERAL_STRINGS = new BytesRef(new byte[] {(byte) 0xFF});
 
     private static final int STEPS_PER_CHECK = 1 << 16;
 
@@ -47,7 +48,7 @@ public record MatchIndexKey(ElementPath path, TermSplitter splitter)
     }
 
     /** Returns the indexed form of a term, which is valid until the buffer changes. */
-    static BytesRef encode(String term, BytesRefBuilder buffer) {
+    public static BytesRef encode(String term, BytesRefBuilder buffer) {
         // A split surrogate pair lies beyond the limit.
         buffer.copyChars(term, 0, Math.min(term.length(), TERM_BYTES_MAX + 1));
         buffer.setLength(Math.min(buffer.length(), TERM_BYTES_MAX));

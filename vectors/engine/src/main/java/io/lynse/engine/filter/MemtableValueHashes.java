@@ -1,16 +1,19 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.filter.Expression.And;
-import io.lynse.engine.filter.Expression.AnyElement;
-import io.lynse.engine.filter.Expression.Compare;
-import io.lynse.engine.filter.Expression.Comparison;
-import io.lynse.engine.filter.Expression.Constant;
-import io.lynse.engine.filter.Expression.Field;
-import io.lynse.engine.filter.Expression.NumericString;
+import io.lynse.engine.filter.evaluation.DeadlineChecker;
+import io.lynse.engine.filter.evaluation.ElementTest;
+import io.lynse.engine.filter.syntax.Expression;
+import io.lynse.engine.filter.syntax.Expression.And;
+import io.lynse.engine.filter.syntax.Expression.AnyElement;
+import io.lynse.engine.filter.syntax.Expression.Compare;
+import io.lynse.engine.filter.syntax.Expression.Comparison;
+import io.lynse.engine.filter.syntax.Expression.Constant;
+import io.lynse.engine.filter.syntax.Expression.Field;
+import io.lynse.engine.filter.syntax.Expression.NumericString;
+import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.engine.memtable.MemtableIndexes;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.MemtableView;
 import io.lynse.model.field.FieldPicker;
 
 import org.apache.lucene.util.FixedBitSet;

@@ -1,7 +1,8 @@
 package io.lynse.engine.filter;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.filter.syntax.ExpressionBuilder;
+import io.lynse.engine.segment.PartRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

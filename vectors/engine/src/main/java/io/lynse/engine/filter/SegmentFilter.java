@@ -1,11 +1,14 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.fieldindex.FieldIndex;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.SegmentIndexKey;
+import io.lynse.engine.filter.evaluation.DeadlineChecker;
+import io.lynse.engine.filter.plan.IndexPlan;
+import io.lynse.engine.filter.plan.IndexPlanner;
+import io.lynse.engine.inverted.field.FieldIndex;
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.model.Deadline;
 import io.lynse.model.SearchProfile;
 
@@ -27,7 +30,7 @@ import java.util.stream.Collectors;
  * Applies one filter to one segment: the field indexes give candidates, and the evaluator decides
  * the candidates that the indexes cannot. Without indexes, this is a scan. Not thread-safe.
  */
-final class SegmentFilter implements IndexPlanner.IndexSource {
+public final class SegmentFilter implements IndexPlanner.IndexSource {
 
     /** Each build reads all rows, so this limits the cost of a filter with many fields. */
     private static final int BUILDS_MAX = 4;
@@ -39,7 +42,7 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
     private static final int SELECTIVE_DIVISOR = 256;
 
     /** A longer path is never indexed, so that keys do not use up the cache's budget. */
-    static final int PATH_CHARS_MAX = 128;
+    public static final int PATH_CHARS_MAX = 128;
 
     private final Filter filter;
     private final SegmentView segment;
@@ -52,7 +55,8 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
     private int evaluatedRows;
 
     /** Plans the filter with the indexes that are ready. */
-    SegmentFilter(Filter filter, SegmentView segment, SegmentIndexCache cache, Deadline deadline) {
+    public SegmentFilter(
+            Filter filter, SegmentView segment, SegmentIndexCache cache, Deadline deadline) {
         this.filter = filter;
         this.segment = segment;
         this.cache = cache;
@@ -63,12 +67,12 @@ final class SegmentFilter implements IndexPlanner.IndexSource {
     }
 
     /** Returns whether there are so few candidates that the result is not worth caching. */
-    boolean isSelective() {
+    public boolean isSelective() {
         return plan.rowsMax() <= segment.size() / SELECTIVE_DIVISOR;
     }
 
     /** Returns the matching rows, including obsolete ones. */
-    FixedBitSet matches() throws IOException {
+    public FixedBitSet matches() throws IOException {
         buildMissingIndexes();
         IndexPlan.RowBounds bounds = plan.run(segment.size(), deadlineChecker);
         FixedBitSet matches = bounds.certain();

@@ -1,15 +1,18 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.fieldindex.ValueIndex;
-import io.lynse.engine.fieldindex.ValueIndexKey;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.TermCounter;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.filter.evaluation.DeadlineChecker;
+import io.lynse.engine.filter.evaluation.Patterns;
+import io.lynse.engine.filter.plan.IndexPlan;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.field.ValueIndex;
+import io.lynse.engine.inverted.field.ValueIndexKey;
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.TermCounter;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -2,6 +2,8 @@ package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.LuceneSegment;
+import io.lynse.engine.segment.SegmentSet;
 
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;

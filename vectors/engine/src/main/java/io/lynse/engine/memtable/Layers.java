@@ -1,5 +1,7 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.engine.segment.SegmentSet;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -88,11 +90,11 @@ public final class Layers {
         return overlay;
     }
 
-    @Nullable Layer activeLayer() {
+    public @Nullable Layer activeLayer() {
         return active == null || overlay == null ? null : new Layer(active.snapshot(), overlay);
     }
 
-    boolean retain() {
+    public boolean retain() {
         for (int count = refCount.get(); count > 0; count = refCount.get()) {
             if (refCount.compareAndSet(count, count + 1)) return true;
         }

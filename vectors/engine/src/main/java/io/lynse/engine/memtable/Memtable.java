@@ -295,19 +295,19 @@ public final class Memtable {
     }
 
     /** Returns false if every version has a main vector. Thread-safe. */
-    boolean mayLackMainVectors() {
+    public boolean mayLackMainVectors() {
         return mayLackMainVectors;
     }
 
-    MemtableNorms norms() {
+    public MemtableNorms norms() {
         return norms;
     }
 
-    MemtableIndexes indexes() {
+    public MemtableIndexes indexes() {
         return indexes;
     }
 
-    void scanned(long rows) {
+    public void scanned(long rows) {
         scanned.add(rows);
     }
 

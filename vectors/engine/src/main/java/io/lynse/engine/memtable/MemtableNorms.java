@@ -1,12 +1,14 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.engine.segment.SegmentNorms;
+
 import java.util.Arrays;
 
 /**
  * Caches the Euclidean norms of a memtable's vectors. Each norm is computed once, by the first
  * search that needs it. Thread-safe.
  */
-final class MemtableNorms {
+public final class MemtableNorms {
 
     private float[] norms = new float[0];
     private int computed;
@@ -16,7 +18,7 @@ final class MemtableNorms {
      * Returns the norms of all vectors in the snapshot. The array may also contain those of later
      * vectors.
      */
-    synchronized float[] of(MemtableSnapshot snapshot, int dimension) {
+    public synchronized float[] of(MemtableSnapshot snapshot, int dimension) {
         int required = snapshot.vectors();
         if (computed < required) {
             if (norms.length < required) {
@@ -33,7 +35,7 @@ final class MemtableNorms {
         return norms;
     }
 
-    synchronized float largest(MemtableSnapshot snapshot, int dimension) {
+    public synchronized float largest(MemtableSnapshot snapshot, int dimension) {
         of(snapshot, dimension);
         return largest;
     }

@@ -1,6 +1,7 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowHash;
+import io.lynse.engine.segment.PartRows;
 import io.lynse.model.attachment.EncodedAttachments;
 
 import org.apache.lucene.util.BytesRef;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /** Reads individual rows of a memtable. Row numbers are vector numbers. */
-final class MemtableRows implements PartRows {
+public final class MemtableRows implements PartRows {
     private final MemtableSnapshot memtable;
     private final int dimension;
 

@@ -1,6 +1,9 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.RowLocation;
+import io.lynse.engine.segment.RowState;
+import io.lynse.engine.segment.VectorBlock;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
@@ -61,7 +64,7 @@ public final class MemtableSnapshot {
     }
 
     /** Returns the number of vectors, including those of superseded versions. */
-    int vectors() {
+    public int vectors() {
         return vectorCount;
     }
 
@@ -69,7 +72,7 @@ public final class MemtableSnapshot {
         return ifVisible(map.find(ids, row));
     }
 
-    int find(RowId id) {
+    public int find(RowId id) {
         return ifVisible(map.find(id));
     }
 
@@ -131,7 +134,7 @@ public final class MemtableSnapshot {
      * Returns the number of the version's vector. A {@linkplain #isTombstoneOnly tombstone-only}
      * version has none.
      */
-    int vector(int version) {
+    public int vector(int version) {
         return versions.vectors()[version];
     }
 
@@ -145,7 +148,7 @@ public final class MemtableSnapshot {
         return Memtable.attachmentsAt(attachments, version);
     }
 
-    boolean mayHoldAttachments() {
+    public boolean mayHoldAttachments() {
         return attachments.length > 0;
     }
 
@@ -165,12 +168,12 @@ public final class MemtableSnapshot {
         return new RowLocation(rows(dimension), vector);
     }
 
-    MemtableRows rows(int dimension) {
+    public MemtableRows rows(int dimension) {
         return new MemtableRows(this, dimension);
     }
 
     /** Returns the slot for which a vector was written. */
-    int owner(int vector) {
+    public int owner(int vector) {
         return versions.owners()[vector];
     }
 
@@ -179,11 +182,11 @@ public final class MemtableSnapshot {
     }
 
     /** Returns the storage type of the vector components. */
-    ElementType elements() {
+    public ElementType elements() {
         return elements;
     }
 
-    List<VectorBlock> vectorBlocks() {
+    public List<VectorBlock> vectorBlocks() {
         var blocks = new ArrayList<VectorBlock>();
         for (int from = 0; from < vectorCount; from += rowsPerChunk) {
             blocks.add(
@@ -205,7 +208,7 @@ public final class MemtableSnapshot {
         return table.heapBytes();
     }
 
-    Memtable table() {
+    public Memtable table() {
         return table;
     }
 
@@ -215,7 +218,7 @@ public final class MemtableSnapshot {
      * @param slot the slot that overrides the row, or {@link Overlay#NONE}
      * @param lowerState the row's state without this memtable
      */
-    RowState applyOverride(int slot, RowState lowerState) {
+    public RowState applyOverride(int slot, RowState lowerState) {
         if (slot == Overlay.NONE || slot >= slotCount) return lowerState;
         int version = currentVersion(slot);
         if (!isTombstoneOnly(version)) return RowState.OBSOLETE;

@@ -1,5 +1,8 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.engine.segment.LuceneSegment;
+import io.lynse.engine.segment.SegmentSet;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -17,7 +20,7 @@ import java.util.function.IntConsumer;
  */
 public final class Overlay {
 
-    static final int NONE = SparseInts.NONE;
+    public static final int NONE = SparseInts.NONE;
 
     private final List<LuceneSegment> segments;
     private final @Nullable SparseInts[] bySegment;
@@ -43,20 +46,20 @@ public final class Overlay {
         frozen.set(frozenSlot, slot);
     }
 
-    int slotForDoc(int segment, int doc) {
+    public int slotForDoc(int segment, int doc) {
         SparseInts slots = bySegment[segment];
         return slots == null ? NONE : slots.get(doc);
     }
 
-    int slotForFrozen(int frozenSlot) {
+    public int slotForFrozen(int frozenSlot) {
         return frozen.get(frozenSlot);
     }
 
-    boolean hasOverrides(int segment) {
+    public boolean hasOverrides(int segment) {
         return bySegment[segment] != null;
     }
 
-    void forEachOverridden(int segment, IntConsumer action) {
+    public void forEachOverridden(int segment, IntConsumer action) {
         SparseInts slots = bySegment[segment];
         if (slots != null) slots.forEachIndex(action);
     }

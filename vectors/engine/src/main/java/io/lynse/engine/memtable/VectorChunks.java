@@ -1,6 +1,6 @@
 package io.lynse.engine.memtable;
 
-import io.lynse.engine.index.StoredElements;
+import io.lynse.engine.vector.StoredElements;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 

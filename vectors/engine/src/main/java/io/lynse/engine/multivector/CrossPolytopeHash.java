@@ -1,6 +1,6 @@
 package io.lynse.engine.multivector;
 
-import io.lynse.engine.index.codes.RandomRotation;
+import io.lynse.engine.vector.codes.RandomRotation;
 
 import java.util.ArrayList;
 import java.util.Arrays;

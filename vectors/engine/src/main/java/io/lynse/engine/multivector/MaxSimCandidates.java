@@ -1,15 +1,15 @@
 package io.lynse.engine.multivector;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.cache.StoredIndexSource;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.StoredIndexSource;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.TermDictionary;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.TermDictionary;
+import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.score.RowScorer;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.Vectors;

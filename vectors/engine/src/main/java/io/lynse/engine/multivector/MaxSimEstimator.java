@@ -3,10 +3,10 @@ package io.lynse.engine.multivector;
 import static io.lynse.engine.multivector.CrossPolytopeHash.PROBES_PER_TABLE;
 import static io.lynse.engine.multivector.CrossPolytopeHash.TABLES;
 
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.TermDictionary;
+import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.multivector.CrossPolytopeHash.Probe;
-import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.TermDictionary;
-import io.lynse.engine.postings.WorkTimer;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Vectors;
 

@@ -1,9 +1,9 @@
 package io.lynse.engine.multivector;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.postings.InvertedIndex;
-import io.lynse.engine.postings.PostingsKey;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.PostingsKey;
+import io.lynse.engine.segment.PartRows;
 import io.lynse.model.Vectors;
 
 import org.apache.lucene.util.BytesRef;

@@ -1,14 +1,14 @@
 package io.lynse.engine.named;
 
-import io.lynse.engine.index.StoredElements;
-import io.lynse.engine.index.hnsw.AttachedVectors;
-import io.lynse.engine.index.hnsw.SegmentGraph;
-import io.lynse.engine.index.hnsw.VectorDocs;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.VectorBlock;
-import io.lynse.engine.memtable.VectorPart;
-import io.lynse.engine.memtable.VectorRows;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.segment.VectorBlock;
+import io.lynse.engine.segment.VectorRows;
+import io.lynse.engine.vector.StoredElements;
+import io.lynse.engine.vector.hnsw.AttachedVectors;
+import io.lynse.engine.vector.hnsw.SegmentGraph;
+import io.lynse.engine.vector.hnsw.VectorDocs;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.VectorPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 

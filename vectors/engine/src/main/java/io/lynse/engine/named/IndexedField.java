@@ -1,11 +1,11 @@
 package io.lynse.engine.named;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.codeindex.IndexedVectors;
-import io.lynse.engine.index.hnsw.AttachedVectors;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.codes.IndexedVectors;
+import io.lynse.engine.vector.hnsw.AttachedVectors;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.VectorPart;
 import io.lynse.model.Deadline;
 
 import java.io.IOException;

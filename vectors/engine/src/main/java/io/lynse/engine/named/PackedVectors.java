@@ -1,10 +1,10 @@
 package io.lynse.engine.named;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.index.hnsw.AttachedVectors;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.derived.cache.SegmentIndexKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.vector.hnsw.AttachedVectors;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.model.Vectors;
 
 import org.apache.lucene.util.Accountable;

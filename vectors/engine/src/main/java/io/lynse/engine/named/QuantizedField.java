@@ -1,12 +1,12 @@
 package io.lynse.engine.named;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.index.hnsw.AttachedVectors;
-import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.SegmentIndexKey;
 import io.lynse.engine.search.QuantizedVectorCache;
+import io.lynse.engine.vector.hnsw.AttachedVectors;
+import io.lynse.engine.vector.kernels.SegmentVectors;
+import io.lynse.engine.view.SegmentView;
 
 import org.apache.lucene.util.Accountable;
 

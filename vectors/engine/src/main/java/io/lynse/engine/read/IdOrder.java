@@ -1,11 +1,11 @@
 package io.lynse.engine.read;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.page.WholeRowRequest;
 

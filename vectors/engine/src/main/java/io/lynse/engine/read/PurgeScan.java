@@ -1,11 +1,11 @@
 package io.lynse.engine.read;
 
-import io.lynse.engine.index.NonZeroVectorsFormat;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.vector.NonZeroVectorsFormat;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;

@@ -1,6 +1,6 @@
 package io.lynse.engine.score;
 
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.view.ViewPart;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

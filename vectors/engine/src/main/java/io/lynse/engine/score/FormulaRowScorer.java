@@ -1,11 +1,11 @@
 package io.lynse.engine.score;
 
-import io.lynse.engine.fieldindex.ElementPath;
 import io.lynse.engine.filter.RowConditions;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Condition;

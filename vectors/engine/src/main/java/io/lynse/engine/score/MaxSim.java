@@ -1,8 +1,8 @@
 package io.lynse.engine.score;
 
-import io.lynse.engine.index.kernels.ScanKernel;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.postings.WorkTimer;
+import io.lynse.engine.vector.kernels.ScanKernel;
+import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 import io.lynse.model.index.Metric;

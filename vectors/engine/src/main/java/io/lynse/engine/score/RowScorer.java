@@ -1,8 +1,8 @@
 package io.lynse.engine.score;
 
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.model.score.Scorer;
 
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.lynse.engine.score;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.RowFinder;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.search.BatchPlan;
 import io.lynse.engine.search.RankedRows;
+import io.lynse.engine.view.RowFinder;
+import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;

@@ -1,8 +1,8 @@
 package io.lynse.engine.score;
 
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.postings.WorkTimer;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;

@@ -1,6 +1,6 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.view.VectorPart;
 
 import org.jspecify.annotations.Nullable;
 

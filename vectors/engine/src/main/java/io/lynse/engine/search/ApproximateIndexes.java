@@ -1,13 +1,13 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.codeindex.CodeIndex;
-import io.lynse.engine.codeindex.CodeIndexKey;
-import io.lynse.engine.codeindex.CodeIndexSpec;
-import io.lynse.engine.codeindex.IndexedVectors;
-import io.lynse.engine.index.hnsw.HnswIndex;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.codes.CodeIndex;
+import io.lynse.engine.derived.codes.CodeIndexKey;
+import io.lynse.engine.derived.codes.CodeIndexSpec;
+import io.lynse.engine.derived.codes.IndexedVectors;
+import io.lynse.engine.vector.hnsw.HnswIndex;
+import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.model.Query;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;

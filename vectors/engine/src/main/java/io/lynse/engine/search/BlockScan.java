@@ -1,11 +1,11 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.kernels.ScanKernel;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.index.kernels.ScanPacer;
-import io.lynse.engine.memtable.VectorBlock;
-import io.lynse.engine.memtable.VectorPart;
-import io.lynse.engine.memtable.VectorRows;
+import io.lynse.engine.segment.VectorBlock;
+import io.lynse.engine.segment.VectorRows;
+import io.lynse.engine.vector.kernels.ScanKernel;
+import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.kernels.ScanPacer;
+import io.lynse.engine.view.VectorPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
 

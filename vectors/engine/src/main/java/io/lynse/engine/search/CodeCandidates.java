@@ -1,10 +1,10 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.codeindex.CodeIndex;
-import io.lynse.engine.index.codes.CodeQuery;
-import io.lynse.engine.index.codes.VectorMath;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.derived.codes.CodeIndex;
+import io.lynse.engine.vector.codes.CodeQuery;
+import io.lynse.engine.vector.codes.VectorMath;
+import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.view.VectorPart;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.cache.BuildMemory;
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.index.hnsw.FilterCodes;
-import io.lynse.engine.index.hnsw.SegmentGraph;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.SegmentIndexKey;
+import io.lynse.engine.vector.hnsw.FilterCodes;
+import io.lynse.engine.vector.hnsw.SegmentGraph;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.memory.MemoryUse;
 
 import org.apache.lucene.util.FixedBitSet;

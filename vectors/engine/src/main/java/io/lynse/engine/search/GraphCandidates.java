@@ -1,10 +1,10 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.hnsw.GraphSearch;
-import io.lynse.engine.index.hnsw.HnswIndex;
-import io.lynse.engine.index.hnsw.SegmentGraph;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.vector.hnsw.GraphSearch;
+import io.lynse.engine.vector.hnsw.HnswIndex;
+import io.lynse.engine.vector.hnsw.SegmentGraph;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.VectorPart;
 
 import org.jspecify.annotations.Nullable;
 

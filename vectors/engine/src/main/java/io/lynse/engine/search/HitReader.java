@@ -1,9 +1,9 @@
 package io.lynse.engine.search;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.row.RowKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;

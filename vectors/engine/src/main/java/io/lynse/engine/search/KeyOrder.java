@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.kernels.TieOrder;
-import io.lynse.engine.memtable.VectorPart;
-import io.lynse.engine.memtable.VectorRows;
+import io.lynse.engine.segment.VectorRows;
+import io.lynse.engine.vector.kernels.TieOrder;
+import io.lynse.engine.view.VectorPart;
 
 import org.apache.lucene.util.BytesRef;
 

@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.postings.PostingScorer;
+import io.lynse.engine.inverted.postings.PostingScorer;
+import io.lynse.engine.view.ViewPart;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

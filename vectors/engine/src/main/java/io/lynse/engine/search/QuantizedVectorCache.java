@@ -2,13 +2,13 @@ package io.lynse.engine.search;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-import io.lynse.engine.index.BudgetUsage;
-import io.lynse.engine.index.kernels.FlatScanner;
-import io.lynse.engine.index.kernels.KernelWarmUp;
-import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.resources.BudgetUsage;
+import io.lynse.engine.vector.kernels.FlatScanner;
+import io.lynse.engine.vector.kernels.KernelWarmUp;
+import io.lynse.engine.vector.kernels.SegmentVectors;
+import io.lynse.engine.view.MemtableView;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;

@@ -1,12 +1,12 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.Distances;
-import io.lynse.engine.index.kernels.ScanKernel;
-import io.lynse.engine.index.kernels.ScanOptions;
-import io.lynse.engine.index.kernels.ScoreFloor;
-import io.lynse.engine.index.kernels.SegmentHits;
-import io.lynse.engine.memtable.SegmentNorms;
-import io.lynse.engine.memtable.VectorRows;
+import io.lynse.engine.segment.SegmentNorms;
+import io.lynse.engine.segment.VectorRows;
+import io.lynse.engine.vector.Distances;
+import io.lynse.engine.vector.kernels.ScanKernel;
+import io.lynse.engine.vector.kernels.ScanOptions;
+import io.lynse.engine.vector.kernels.ScoreFloor;
+import io.lynse.engine.vector.kernels.SegmentHits;
 import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
 

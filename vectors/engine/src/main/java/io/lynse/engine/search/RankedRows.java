@@ -1,7 +1,7 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.engine.view.ReadView;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Hits;
 import io.lynse.model.index.Metric;

@@ -1,11 +1,11 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.kernels.AcceptRows;
-import io.lynse.engine.index.kernels.RowBatches;
-import io.lynse.engine.memtable.SegmentView;
-import io.lynse.engine.memtable.VectorPart;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.vector.kernels.AcceptRows;
+import io.lynse.engine.vector.kernels.RowBatches;
+import io.lynse.engine.view.SegmentView;
+import io.lynse.engine.view.VectorPart;
+import io.lynse.engine.view.ViewPart;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;
 import org.apache.lucene.search.DocIdSetIterator;

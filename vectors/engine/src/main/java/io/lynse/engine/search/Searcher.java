@@ -2,11 +2,11 @@ package io.lynse.engine.search;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.hnsw.SegmentGraph;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.vector.hnsw.SegmentGraph;
+import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.kernels.SegmentVectors;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.VectorPart;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.kernels.ScanOptions;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.vector.kernels.ScanOptions;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.Query;

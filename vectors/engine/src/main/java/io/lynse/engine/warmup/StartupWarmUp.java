@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation;
-import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.files.FileTrees;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;

@@ -3,12 +3,12 @@ package io.lynse.engine.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.IndexScheduler;
-import io.lynse.engine.indexfile.IndexDeclarations;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;

@@ -2,10 +2,10 @@ package io.lynse.engine.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.row.RowDocument;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Erasure.Phase;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.analysis.Analysis;
 import io.lynse.engine.ScratchRows;
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.cache.SegmentIndexKey;
-import io.lynse.engine.fieldindex.ElementPath;
-import io.lynse.engine.fieldindex.VectorPresenceKey;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.SegmentIndexKey;
+import io.lynse.engine.inverted.field.ElementPath;
+import io.lynse.engine.inverted.field.VectorPresenceKey;
+import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.SegmentView;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;

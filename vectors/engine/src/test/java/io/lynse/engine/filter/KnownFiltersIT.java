@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.ScratchRows;
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lynse.engine.index.Distances;
-import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.inverted.postings.WorkTimer;
+import io.lynse.engine.vector.Distances;
+import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;

@@ -3,10 +3,10 @@ package io.lynse.engine.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.ScratchRows;
-import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.view.ReadView;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;

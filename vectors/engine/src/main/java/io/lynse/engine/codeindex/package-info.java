@@ -1,5 +1,0 @@
-/** Builds and searches the in-memory indexes of the quantized, binary, IVF and SPANN modes. */
-@NullMarked
-package io.lynse.engine.codeindex;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,6 @@
+/** Builds and searches the in-memory indexes of the quantized, binary, IVF and SPANN modes. */
+@NullMarked
+package io.lynse.engine.derived.codes;
+
+import org.jspecify.annotations.NullMarked;
+

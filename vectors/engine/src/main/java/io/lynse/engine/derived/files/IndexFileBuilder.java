@@ -1,0 +1,168 @@
+package io.lynse.engine.derived.files;
+
+import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.inverted.postings.IndexFile;
+import io.lynse.engine.inverted.postings.IndexMerger;
+import io.lynse.engine.inverted.postings.IndexRun;
+import io.lynse.engine.inverted.postings.InvertedIndexBuilder;
+import io.lynse.engine.inverted.postings.PostingsKey;
+import io.lynse.engine.segment.PartRows;
+import io.lynse.files.DurableFiles;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/**
+ * Builds one index file by an external merge sort. Rows are inverted on the heap in runs of bounded
+ * size, which are spilled to temporary files and merged. The index of a merge's source is already
+ * such a run. Not thread-safe.
+ */
+final class IndexFileBuilder implements AutoCloseable {
+
+    /** A larger run is slower to sort, because it exceeds the processor's caches. */
+    static final long RUN_BYTES_MAX = 8 << 20;
+
+    /** A run may reach this size even if other uses need the memory. */
+    private static final long RUN_BYTES_MIN = 1 << 20;
+
+    /**
+     * Only an fsync reports a failed writeback. It would slow down the small files of each flush.
+     */
+    private static final long FSYNC_BYTES_MIN = 16 << 20;
+
+    /** Limits the mappings of one build. */
+    private static final int RUNS_MAX = 512;
+
+    private static final MemoryAccount MEMORY =
+            MemoryPool.ofThisProcess().open(MemoryUse.FLUSH_BUFFERS);
+
+    private final PostingsKey<?> key;
+    private final SegmentIndexFiles files;
+    private final LongPredicate hasSpaceFor;
+    private final Runnable checkpoint;
+    private final long runBytesMax;
+    private final List<IndexRun> runs = new ArrayList<>();
+    private final List<IndexFile> spilled = new ArrayList<>();
+    private @Nullable InvertedIndexBuilder current;
+    private long heldBytes;
+    private boolean lacksMemory;
+
+    /**
+     * Creates a builder.
+     *
+     * @param checkpoint is called often, and may block or throw
+     */
+    IndexFileBuilder(
+            PostingsKey<?> key,
+            SegmentIndexFiles files,
+            LongPredicate hasSpaceFor,
+            Runnable checkpoint,
+            long runBytesMax) {
+        this.key = key;
+        this.files = files;
+        this.hasSpaceFor = hasSpaceFor;
+        this.checkpoint = checkpoint;
+        this.runBytesMax = runBytesMax;
+    }
+
+    /** Adds the next rows by reading them. */
+    void addRows(PartRows rows, int from, int to) throws IOException {
+        requireSpace(0);
+        BuildMemory memory = this::reserve;
+        PostingsKey.RowIndexer indexer = key.indexer(rows, memory);
+        for (int row = from; row < to; row++) {
+            memory.beforeRow(row);
+            if (heldBytes >= (lacksMemory ? RUN_BYTES_MIN : runBytesMax)) spill();
+            if (current == null)
+                current = InvertedIndexBuilder.ofAllTerms(0, key.hasValues(), memory);
+            indexer.add(row, current);
+            current.finishRow();
+        }
+    }
+
+    /** Adds the next rows from their index in another segment. */
+    void addRun(IndexRun run) throws IOException {
+        spill();
+        runs.add(run);
+    }
+
+    /** Writes the file, which the caller must close. At least one row must have been added. */
+    IndexFile finish() throws IOException {
+        if (current != null) runs.add(new IndexRun(current.build(), null));
+        current = null;
+        IndexFile file = write(runs, "");
+        try {
+            if (Files.size(files.path(key)) >= FSYNC_BYTES_MIN) DurableFiles.fsync(files.path(key));
+            return file;
+        } catch (IOException failure) {
+            file.close();
+            throw failure;
+        }
+    }
+
+    private void spill() throws IOException {
+        if (current == null) return;
+        runs.add(new IndexRun(current.build(), null));
+        current = null;
+        boolean mergesAll = runs.size() >= RUNS_MAX;
+        List<IndexRun> replaced = runs.subList(mergesAll ? 0 : runs.size() - 1, runs.size());
+        IndexFile file = write(replaced, "-run");
+        if (mergesAll) closeSpilled();
+        spilled.add(file);
+        Files.delete(files.path(key, "-run")); // The mapping keeps the content.
+        replaced.clear();
+        runs.add(new IndexRun(file, null));
+        releaseMemory();
+    }
+
+    private IndexFile write(List<IndexRun> sources, String qualifier) throws IOException {
+        requireSpace(sources.stream().mapToLong(IndexRun::fileBytesMax).sum());
+        return IndexMerger.write(
+                sources, files.label(key), part -> files.path(key, qualifier + part), checkpoint);
+    }
+
+    /** The terms are on the disk twice until the file is complete. */
+    private void requireSpace(long fileBytes) throws IOException {
+        if (!hasSpaceFor.test(2 * fileBytes))
+            throw new IOException("the disk is too full; free some space");
+    }
+
+    private void reserve(long bytes) {
+        checkpoint.run();
+        if (bytes == 0) return;
+        if (!MEMORY.tryReserve(bytes)) {
+            // A run ends only between rows.
+            if (heldBytes > 2 * RUN_BYTES_MAX)
+                throw new IllegalStateException(
+                        "the terms of one row do not fit in the heap; increase the heap");
+            MEMORY.add(bytes);
+            lacksMemory = true;
+        }
+        heldBytes += bytes;
+    }
+
+    private void releaseMemory() {
+        MEMORY.release(heldBytes);
+        heldBytes = 0;
+        lacksMemory = false;
+    }
+
+    private void closeSpilled() {
+        spilled.forEach(IndexFile::close);
+        spilled.clear();
+    }
+
+    @Override
+    public void close() {
+        releaseMemory();
+        closeSpilled();
+    }
+}

@@ -1,5 +1,0 @@
-/** Compresses vectors into compact codes, and finds the best rows by scanning the codes. */
-@NullMarked
-package io.lynse.engine.index.codes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * HNSW graphs: selecting the segments that get one, building it in the background, and writing and
- * searching it.
- */
-@NullMarked
-package io.lynse.engine.index.hnsw;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Partitions vectors into inverted lists with k-means, and chooses the lists to probe. */
-@NullMarked
-package io.lynse.engine.index.ivf;
-
-import org.jspecify.annotations.NullMarked;

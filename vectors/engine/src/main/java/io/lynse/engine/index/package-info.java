@@ -1,5 +1,0 @@
-/** Exact definitions of the metrics, and access to stored vectors and files. */
-@NullMarked
-package io.lynse.engine.index;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,6 @@
+/** Indexes the values of one field in one segment. */
+@NullMarked
+package io.lynse.engine.inverted.field;
+
+import org.jspecify.annotations.NullMarked;
+

@@ -1,5 +1,0 @@
-/** Inverted indexes on the heap and in mapped files, and top-k scoring. */
-@NullMarked
-package io.lynse.engine.postings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,106 @@
+package io.lynse.engine.vector.hnsw;
+
+import io.lynse.engine.vector.hnsw.merge.GraphPlan;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+
+/**
+ * The current state of a collection's index. Searches work in every state, because rows without a
+ * graph are scanned.
+ *
+ * @param rows the number of rows in segments, or all live rows in a report of progress
+ * @param linked the number of those rows that are in a graph of the requested kind
+ * @param problem what prevents the index from being built, extended or loaded, or null if nothing
+ *     does
+ */
+public record IndexState(Phase phase, long rows, long linked, @Nullable Problem problem) {
+
+    public enum Phase {
+        /** No graph is requested, and all rows are scanned. */
+        NONE,
+        /**
+         * The rows that existed when the build began are not all in graphs yet. In a report of
+         * progress, any build or load is unfinished.
+         */
+        BUILDING,
+        /** A graph exists, or there are too few rows to need one. */
+        READY,
+        /** No graph exists, and {@link #problem} prevents building one. */
+        FAILED;
+
+        /** Returns the label value used in metrics. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public enum Cause {
+        /** Building the graph would exceed the heap limit. */
+        HEAP,
+        /** A merge or a graph file failed with an I/O error. It will be retried. */
+        DISK,
+        /** The graphs exceed the memory limit even in their smallest form. */
+        MEMORY;
+
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * A condition that limits the index.
+     *
+     * @param text a message for the operator, including how to fix the problem
+     */
+    public record Problem(Cause cause, String text) {}
+
+    public static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
+
+    /** Scanning fewer rows takes about a millisecond, which does not justify another member. */
+    private static final int COLD_ROWS_MIN = 4 * GraphPlan.GRAPH_ROWS_MIN;
+
+    private static final int COLD_DIVISOR = 8;
+
+    public long unlinked() {
+        return rows - linked;
+    }
+
+    /**
+     * Returns whether the build is far behind the writes. The tails that steady writes leave do not
+     * count, because searches would change their member with every merge.
+     */
+    public boolean isFarBehind() {
+        return phase == Phase.BUILDING
+                && unlinked() >= Math.max(COLD_ROWS_MIN, linked / COLD_DIVISOR);
+    }
+
+    /** Combines the progress of two indexes of the same rows. The less complete one counts. */
+    public IndexState and(IndexState other) {
+        if (phase == Phase.NONE) return other;
+        if (other.phase == Phase.NONE) return this;
+        return new IndexState(
+                other.phase == Phase.BUILDING ? other.phase : phase,
+                rows,
+                Math.min(linked, other.linked),
+                problem == null ? other.problem : problem);
+    }
+
+    /** Returns a human-readable summary, which {@link io.lynse.model.CollectionPart} parses. */
+    public String text() {
+        return text("");
+    }
+
+    /** Returns the summary with further details, which precede any problem. */
+    public String text(String details) {
+        String summary =
+                switch (phase) {
+                    case NONE, FAILED -> "exact";
+                    case BUILDING ->
+                            "building, scanning " + unlinked() + " rows until the index is ready";
+                    case READY -> "ready, " + linked + " of " + rows + " rows in the index";
+                };
+        return summary + details + (problem == null ? "" : ": " + problem.text);
+    }
+}

@@ -1,0 +1,506 @@
+package io.lynse.engine.vector.hnsw.merge;
+
+import io.lynse.engine.row.RowDocument;
+import io.lynse.engine.vector.hnsw.CollectionGraphs;
+import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.hnsw.GraphHeapEstimate;
+import io.lynse.engine.vector.hnsw.GraphRequest;
+import io.lynse.engine.vector.hnsw.GraphSpec;
+import io.lynse.engine.vector.hnsw.HnswIndex;
+import io.lynse.engine.vector.hnsw.IndexState;
+
+import org.apache.lucene.index.ConcurrentMergeScheduler;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.FilterMergePolicy;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.MergePolicy;
+import org.apache.lucene.index.MergeTrigger;
+import org.apache.lucene.index.SegmentCommitInfo;
+import org.apache.lucene.index.SegmentInfo;
+import org.apache.lucene.index.SegmentInfos;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.index.TieredMergePolicy;
+import org.apache.lucene.store.Directory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The merge policy and scheduler of one collection. Without a graph index, merges are tiered. With
+ * one, {@link GraphPlan} selects the graph merges, and the remaining flat segments are merged in
+ * tiers. Thread-safe.
+ *
+ * <p>A merge that cannot write, for example on a full disk, is aborted, and no merge starts for one
+ * minute.
+ */
+public final class GraphMerges {
+
+    private static final Logger log = LoggerFactory.getLogger(GraphMerges.class);
+
+    /**
+     * The number of merges that may be pending before flushes stall. A large graph merge, a small
+     * one and a flat merge can run together.
+     */
+    private static final int MERGES_MAX = 6;
+
+    private static final int THREADS_MAX = 3;
+
+    /**
+     * A merge cannot split a segment, so flat segments stay below this part of the largest graph.
+     */
+    private static final int FLAT_SEGMENT_DIVISOR = 3;
+
+    private static final double FLAT_SEGMENT_MIB_MIN = 32;
+    private static final double FLAT_SEGMENT_MIB_MAX = 5 << 10;
+
+    /** The merge of the current thread, which Lucene does not pass to the warmer. */
+    private static final ScopedValue<MergePolicy.OneMerge> RUNNING = ScopedValue.newInstance();
+
+    /** The backoff after a merge fails to write. */
+    public static final Duration FAILURE_BACKOFF = Duration.ofMinutes(1);
+
+    /** Receives merge events. It is called on the merge thread and must not block. */
+    public interface Listener {
+
+        /** Called when a merge or other work on a graph ends, whatever its outcome. */
+        void onMergeEnded();
+
+        /**
+         * Called when a merge fails to write, in addition to {@link #onMergeEnded}. The listener
+         * should trigger merge selection again after {@link #FAILURE_BACKOFF}.
+         */
+        void onWriteFailure();
+    }
+
+    private record Failure(IndexState.Problem problem, long atNanos) {}
+
+    private final GraphBuilds builds;
+    private final GraphBuildCounter buildCounter;
+    private final Listener listener;
+    private final LongSupplier clock;
+    private final TieredMergePolicy tiered = new TieredMergePolicy();
+    private final Policy policy = new Policy();
+    private final CollectionGraphs graphs;
+    private final List<GraphMerge> proposed = new CopyOnWriteArrayList<>();
+    private volatile GraphRequest requested = GraphRequest.NONE;
+    private volatile ErasureBound erasure = ErasureBound.NONE;
+    private volatile @Nullable Failure failure;
+
+    /** Comes from the published segments, because an empty collection may have no dimension. */
+    private volatile int dimension = 1;
+
+    /** The segments that the first build has yet to link. Flat merges skip them. */
+    private final Set<String> firstBuild = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param buildCounter counts the graph builds of this collection
+     */
+    public GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener) {
+        this(builds, buildCounter, listener, System::nanoTime);
+    }
+
+    GraphMerges(
+            GraphBuilds builds,
+            GraphBuildCounter buildCounter,
+            Listener listener,
+            LongSupplier clock) {
+        this.builds = builds;
+        this.buildCounter = buildCounter;
+        this.listener = listener;
+        this.clock = clock;
+        graphs = new CollectionGraphs(builds, buildCounter, listener, clock);
+        tiered.setNoCFSRatio(0);
+    }
+
+    /**
+     * Installs this merge policy and scheduler in a writer configuration.
+     *
+     * @param indexer receives each merged segment before it is published
+     */
+    public void configure(IndexWriterConfig config, BiConsumer<LeafReader, TrackedMerge> indexer) {
+        var scheduler = new Scheduler();
+        scheduler.setMaxMergesAndThreads(MERGES_MAX, THREADS_MAX);
+        scheduler.disableAutoIOThrottle();
+        config.setMergeScheduler(scheduler);
+        config.setMergePolicy(policy);
+        // Lucene publishes a merged segment after the warmer, so its first search is already fast.
+        config.setMergedSegmentWarmer(
+                segment -> {
+                    if (!(RUNNING.get() instanceof TrackedMerge merge)) return;
+                    indexer.accept(segment, merge);
+                    graphs.prepareMerged(segment, merge.sourcesOf(segment), merge::checkAborted);
+                });
+    }
+
+    /** Starts to load the reader's graphs that searches will use. Does not block. */
+    public void loadGraphs(DirectoryReader reader) {
+        if (!reader.leaves().isEmpty()) {
+            LeafReader first = reader.leaves().getFirst().reader();
+            dimension = first.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
+        }
+        graphs.onPublished(reader);
+    }
+
+    public CollectionGraphs graphs() {
+        return graphs;
+    }
+
+    /** Adds the current problem of the graphs to a state without one. */
+    public IndexState withGraphProblem(IndexState state) {
+        IndexState.Problem problem = state.problem() == null ? graphs.problem() : null;
+        return problem == null
+                ? state
+                : new IndexState(state.phase(), state.rows(), state.linked(), problem);
+    }
+
+    private long rowsMax() {
+        return builds.memory().buildRowsMax(requested.dimensionMax(dimension));
+    }
+
+    private GraphPlan plan(List<GraphPlan.Segment> segments, GraphRequest request, long rowsMax) {
+        return GraphPlan.of(segments, request.mMax(), builds.heapMax(), rowsMax);
+    }
+
+    private double flatSegmentMibMax() {
+        long graphRows = Math.min(rowsMax(), GraphHeapEstimate.rows(builds.heapMax(), HnswIndex.M));
+        double bytes = (double) graphRows / FLAT_SEGMENT_DIVISOR * dimension * Float.BYTES;
+        return Math.clamp(bytes / (1 << 20), FLAT_SEGMENT_MIB_MIN, FLAT_SEGMENT_MIB_MAX);
+    }
+
+    /** Sets the graphs that later merges build. Aborts a running build of a different graph. */
+    public void request(GraphRequest request) {
+        failure = null;
+        if (!Objects.equals(requested.main(), request.main())) firstBuild.clear();
+        requested = request;
+        graphs.request(request);
+        for (GraphMerge running : proposed) {
+            if (!Objects.equals(running.spec(), request.main())) running.setAborted();
+        }
+    }
+
+    /** Makes later merges rewrite the segments of an erasure, however few rows are deleted. */
+    public void requestRewrites(ErasureBound bound) {
+        erasure = bound;
+    }
+
+    /** Returns the build counts since the collection was opened. */
+    public GraphBuildCounter.Counts counts() {
+        return buildCounter.counts();
+    }
+
+    /** Returns the state of the requested index for the reader's segments. */
+    public IndexState state(DirectoryReader reader) {
+        GraphRequest request = requested;
+        if (!request.hasLinks()) return IndexState.NONE;
+        List<GraphPlan.Segment> segments = segments(reader, request);
+        long rows = segments.stream().mapToLong(GraphPlan.Segment::live).sum();
+        long linked = linkedRows(segments);
+        Failure failed = failure;
+        IndexState.Problem problem = failed == null ? null : failed.problem;
+        GraphPlan plan = plan(segments, request, rowsMax());
+        if (problem == null && plan instanceof GraphPlan.TooLarge large) problem = tooLarge(large);
+        IndexState.Phase phase = advancePhase(plan, segments, linked, problem != null);
+        if (graphs.isBuilding()) phase = IndexState.Phase.BUILDING;
+        for (int i = 0; i < segments.size(); i++) {
+            if (segments.get(i).graph() && !graphs.covers(reader.leaves().get(i).reader()))
+                linked -= segments.get(i).live();
+        }
+        return new IndexState(phase, rows, linked, problem);
+    }
+
+    /** Returns whether a graph merge is running or due, or becomes due with the next flush. */
+    public boolean isBuildDue(DirectoryReader reader, int memtableRows) {
+        GraphRequest request = requested;
+        if (!request.hasLinks()) return false;
+        var segments = new ArrayList<>(segments(reader, request));
+        segments.add(new GraphPlan.Segment("memtable", memtableRows, memtableRows, false, false));
+        return plan(segments, request, rowsMax()) instanceof GraphPlan.Merge;
+    }
+
+    private static List<GraphPlan.Segment> segments(DirectoryReader reader, GraphRequest request) {
+        var segments = new ArrayList<GraphPlan.Segment>();
+        for (LeafReaderContext leaf : reader.leaves()) {
+            if (leaf.reader() instanceof SegmentReader segment) {
+                segments.add(segment(segment.getSegmentInfo(), segment.numDocs(), request, false));
+            }
+        }
+        return segments;
+    }
+
+    private static long linkedRows(List<GraphPlan.Segment> segments) {
+        return segments.stream()
+                .filter(GraphPlan.Segment::graph)
+                .mapToLong(GraphPlan.Segment::live)
+                .sum();
+    }
+
+    /**
+     * The first build can take several merges. It ends when the segments that existed at its start
+     * are gone, so later writes do not extend it.
+     */
+    private IndexState.Phase advancePhase(
+            GraphPlan plan, List<GraphPlan.Segment> segments, long linked, boolean blocked) {
+        boolean upToDate = plan instanceof GraphPlan.UpToDate;
+        List<String> flat =
+                segments.stream()
+                        .filter(segment -> !segment.graph())
+                        .map(GraphPlan.Segment::name)
+                        .toList();
+        // A flat merge that was already running replaces some of the segments.
+        boolean replaced = firstBuild.retainAll(flat);
+        if (linked == 0 && (replaced || firstBuild.isEmpty())) firstBuild.addAll(flat);
+        if (!upToDate && !blocked && (linked == 0 || !firstBuild.isEmpty()))
+            return IndexState.Phase.BUILDING;
+        firstBuild.clear();
+        return linked > 0 || upToDate ? IndexState.Phase.READY : IndexState.Phase.FAILED;
+    }
+
+    /**
+     * Returns whether merges are backing off. The failure is cleared when the backoff ends, so that
+     * the next merge tests the disk again.
+     */
+    private boolean isBackingOff() {
+        Failure failed = failure;
+        if (failed == null) return false;
+        if (clock.getAsLong() - failed.atNanos < FAILURE_BACKOFF.toNanos()) return true;
+        failure = null;
+        return false;
+    }
+
+    private IndexState.Problem tooLarge(GraphPlan.TooLarge large) {
+        return new IndexState.Problem(
+                IndexState.Cause.HEAP,
+                "building a graph of "
+                        + large.rows()
+                        + " rows needs about "
+                        + (large.heapBytes() >> 20)
+                        + " MiB of heap, but the limit is "
+                        + (builds.heapMax() >> 20)
+                        + " MiB; start the node with a larger heap (-Xmx)");
+    }
+
+    private static GraphPlan.Segment segment(
+            SegmentCommitInfo info, int live, GraphRequest request, boolean merging) {
+        return new GraphPlan.Segment(
+                info.info.name, info.info.maxDoc(), live, hasGraphs(info.info, request), merging);
+    }
+
+    private static boolean hasGraphs(SegmentInfo segment, GraphRequest request) {
+        GraphSpec main = request.main();
+        return main == null ? GraphMerge.hasWritten(segment) : main.equals(GraphSpec.of(segment));
+    }
+
+    private final class Policy extends FilterMergePolicy {
+
+        Policy() {
+            super(tiered);
+        }
+
+        @Override
+        public @Nullable MergeSpecification findMerges(
+                MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
+            if (isBackingOff()) return null;
+            tiered.setMaxMergedSegmentMB(flatSegmentMibMax());
+            GraphRequest request = requested;
+            Set<SegmentCommitInfo> merging = context.getMergingSegments();
+            proposed.removeIf(
+                    merge ->
+                            merge.finished()
+                                    || merge.segments.stream().noneMatch(merging::contains));
+            MergeSpecification rewrite = erasureMerge(infos, context, request);
+            if (rewrite != null) return rewrite;
+            if (!request.hasLinks()) return tieredMerges(trigger, infos, context);
+            var segments = new ArrayList<GraphPlan.Segment>();
+            for (SegmentCommitInfo info : infos) {
+                int live = info.info.maxDoc() - context.numDeletedDocs(info);
+                segments.add(segment(info, live, request, merging.contains(info)));
+            }
+            if (!proposed.isEmpty()) {
+                return planSmallMerge(segments, request) instanceof GraphPlan.Merge small
+                        ? graphMerge(infos, small.segments(), request)
+                        : flatMerge(trigger, infos, context, request);
+            }
+            return switch (plan(segments, request, rowsMax())) {
+                case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, request);
+                case GraphPlan.Wait() -> null;
+                case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
+                        flatMerge(trigger, infos, context, request);
+            };
+        }
+
+        /**
+         * Rewrites one segment at a time, which limits the disk space and the memory of an erasure.
+         */
+        private @Nullable MergeSpecification erasureMerge(
+                SegmentInfos infos, MergeContext context, GraphRequest request) {
+            ErasureBound bound = erasure;
+            if (bound.equals(ErasureBound.NONE)) return null;
+            List<SegmentCommitInfo> pending =
+                    infos.asList().stream()
+                            .filter(
+                                    info ->
+                                            bound.requiresRewrite(
+                                                    info, context.numDeletedDocs(info)))
+                            .toList();
+            if (pending.isEmpty()
+                    || pending.stream().anyMatch(context.getMergingSegments()::contains))
+                return null;
+            SegmentCommitInfo next = pending.getFirst();
+            int live = next.info.maxDoc() - context.numDeletedDocs(next);
+            if (request.hasLinks()
+                    && hasGraphs(next.info, request)
+                    && live > 0
+                    && GraphHeapEstimate.bytes(live, request.mMax()) <= builds.heapMax()) {
+                return proposed.isEmpty()
+                        ? graphMerge(infos, List.of(next.info.name), request)
+                        : null;
+            }
+            var specification = new MergeSpecification();
+            specification.add(new TrackedMerge(List.of(next)));
+            return specification;
+        }
+
+        /** Without searches, as in a bulk load, a second merge would only link its rows twice. */
+        private GraphPlan planSmallMerge(List<GraphPlan.Segment> segments, GraphRequest request) {
+            if (proposed.size() > 1
+                    || proposed.getFirst().totalNumDocs() <= GraphBuilds.SMALL_ROWS_MAX)
+                return new GraphPlan.Wait();
+            long rowsMax = Math.min(rowsMax(), GraphBuilds.SMALL_ROWS_MAX);
+            GraphPlan plan =
+                    plan(
+                            segments.stream()
+                                    .filter(each -> !each.merging() && each.live() <= rowsMax)
+                                    .toList(),
+                            request,
+                            rowsMax);
+            return plan instanceof GraphPlan.Merge && graphs.takeSearched()
+                    ? plan
+                    : new GraphPlan.Wait();
+        }
+
+        private @Nullable MergeSpecification tieredMerges(
+                MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
+            MergeSpecification found = super.findMerges(trigger, infos, context);
+            if (found != null) found.merges.replaceAll(merge -> new TrackedMerge(merge.segments));
+            return found;
+        }
+
+        private MergeSpecification graphMerge(
+                SegmentInfos infos, List<String> names, GraphRequest request) {
+            var merge =
+                    new GraphMerge(
+                            infos.asList().stream()
+                                    .filter(info -> names.contains(info.info.name))
+                                    .toList(),
+                            request.main());
+            proposed.add(merge);
+            var specification = new MergeSpecification();
+            specification.add(merge);
+            return specification;
+        }
+
+        /**
+         * Selects a tiered merge among the flat segments. Only one runs at a time, so that merges
+         * never queue behind a build and stall flushes.
+         */
+        private @Nullable MergeSpecification flatMerge(
+                MergeTrigger trigger,
+                SegmentInfos infos,
+                MergeContext context,
+                GraphRequest request)
+                throws IOException {
+            var rest = new SegmentInfos(infos.getIndexCreatedVersionMajor());
+            for (SegmentCommitInfo info : infos) {
+                boolean flat = !hasGraphs(info.info, request);
+                if (flat && context.getMergingSegments().contains(info) && !isBuilding(info)) {
+                    return null;
+                }
+                if (flat && !firstBuild.contains(info.info.name)) rest.add(info);
+            }
+            MergeSpecification found = tieredMerges(trigger, rest, context);
+            if (found == null || found.merges.size() < 2) return found;
+            var first = new MergeSpecification();
+            first.add(found.merges.getFirst());
+            return first;
+        }
+
+        private boolean isBuilding(SegmentCommitInfo info) {
+            return proposed.stream().anyMatch(merge -> merge.segments.contains(info));
+        }
+    }
+
+    private final class Scheduler extends ConcurrentMergeScheduler {
+
+        @Override
+        protected void doMerge(MergeSource source, MergePolicy.OneMerge merge) throws IOException {
+            boolean done = false;
+            try {
+                ScopedValue.where(RUNNING, merge)
+                        .call(
+                                () -> {
+                                    super.doMerge(source, merge);
+                                    return true;
+                                });
+                done = true; // Also reached if the merge was aborted.
+            } finally {
+                if (!done) countFailure(merge);
+                listener.onMergeEnded();
+            }
+        }
+
+        private void countFailure(MergePolicy.OneMerge failed) {
+            if (failed instanceof GraphMerge graph && graph.markFailed()) {
+                builds.recordFailure(buildCounter);
+            }
+        }
+
+        @Override
+        public Directory wrapForMerge(MergePolicy.OneMerge merge, Directory directory) {
+            return new MergeDirectory(
+                    super.wrapForMerge(merge, directory), failed -> abortMerge(merge, failed));
+        }
+
+        private MergePolicy.MergeAbortedException abortMerge(
+                MergePolicy.OneMerge merge, IOException failed) {
+            if (failure == null) {
+                log.atWarn()
+                        .addKeyValue("rows", merge.totalNumDocs())
+                        .setCause(failed)
+                        .log("merge aborted after a write error");
+            }
+            failure =
+                    new Failure(
+                            new IndexState.Problem(
+                                    IndexState.Cause.DISK,
+                                    "cannot write the merged segment: " + failed.getMessage()),
+                            clock.getAsLong());
+            countFailure(merge);
+            listener.onWriteFailure();
+            return new MergePolicy.MergeAbortedException(
+                    "cannot write the merged segment: " + failed.getMessage());
+        }
+
+        /**
+         * Logs the failure instead of printing it to the console. The writer is already closed, and
+         * the collection will report that.
+         */
+        @Override
+        protected void handleMergeException(Throwable failed) {
+            log.atError().setCause(failed).log("merge failed");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+@NullMarked
+package io.lynse.engine.derived.cache;
+
+import org.jspecify.annotations.NullMarked;
+

@@ -1,0 +1,5 @@
+@NullMarked
+package io.lynse.engine.derived.files;
+
+import org.jspecify.annotations.NullMarked;
+

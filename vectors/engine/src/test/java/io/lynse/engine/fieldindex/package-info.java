@@ -1,4 +1,0 @@
-@NullMarked
-package io.lynse.engine.fieldindex;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lynse.engine.indexfile;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+@NullMarked
+package io.lynse.engine.inverted.field;
+
+import org.jspecify.annotations.NullMarked;
+
