@@ -11,8 +11,8 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.resource.StorageResources;
-import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 

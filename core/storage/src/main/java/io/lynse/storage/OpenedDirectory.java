@@ -13,7 +13,7 @@ import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogFormatCheck;
 import io.lynse.storage.resource.StorageResources;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

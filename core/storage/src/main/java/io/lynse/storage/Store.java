@@ -37,7 +37,7 @@ import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.snapshot.SnapshotSource;
+import io.lynse.storage.transfer.SnapshotSource;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseException;
 import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.segment.SegmentObject;
 

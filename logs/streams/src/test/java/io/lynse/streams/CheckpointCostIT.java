@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.CheckpointFile;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.wire.v1.EntryType;
 
 import org.junit.jupiter.api.AfterEach;

@@ -13,7 +13,7 @@ import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.RetentionLimits;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.SegmentFile;

@@ -2,7 +2,7 @@ package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,7 +10,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StoredSegment;

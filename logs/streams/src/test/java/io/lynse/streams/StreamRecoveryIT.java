@@ -12,7 +12,7 @@ import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;

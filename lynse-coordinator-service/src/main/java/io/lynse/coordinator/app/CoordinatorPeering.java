@@ -1,6 +1,8 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.config.settings.HttpApiSettings;
+import io.lynse.coordinator.app.controller.ForwardFilter;
+import io.lynse.coordinator.app.controller.PeerController;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.lease.LeaderCommands;

@@ -2,6 +2,7 @@ package io.lynse.coordinator.app;
 
 import io.lynse.backend.Backend;
 import io.lynse.config.settings.HttpApiSettings;
+import io.lynse.coordinator.app.controller.ForwardFilter;
 import io.lynse.coordinator.peer.Forwarder;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.ServletRoutes;

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.app.controller.ReshardController;
+import io.lynse.coordinator.app.status.ReshardingMetrics;
 import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.config.settings.RestoreSettings;
+import io.lynse.coordinator.app.controller.RestoreController;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;

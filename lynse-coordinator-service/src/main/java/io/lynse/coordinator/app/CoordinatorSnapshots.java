@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.config.settings.HttpApiSettings;
+import io.lynse.coordinator.app.controller.ForwardFilter;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.ForwardPolicy;

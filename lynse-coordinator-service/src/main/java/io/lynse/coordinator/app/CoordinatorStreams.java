@@ -6,6 +6,8 @@ import io.lynse.backend.status.StreamSizes;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.AlertSettings;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.coordinator.app.status.ClusterSummaryController;
+import io.lynse.coordinator.app.status.HostStatusJson;
 import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.format.FormatGate;

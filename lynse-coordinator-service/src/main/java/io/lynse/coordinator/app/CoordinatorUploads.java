@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.admin.ResumeUploadsService;
+import io.lynse.coordinator.app.controller.UploadController;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.shardclient.GroupCatalog;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;

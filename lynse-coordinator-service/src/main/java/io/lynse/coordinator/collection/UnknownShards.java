@@ -1,6 +1,6 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;

@@ -5,7 +5,7 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.search.ReadService;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

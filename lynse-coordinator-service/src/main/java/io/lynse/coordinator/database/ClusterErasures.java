@@ -2,8 +2,8 @@ package io.lynse.coordinator.database;
 
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.maintenance.erasure.ErasureTarget;

@@ -3,7 +3,7 @@ package io.lynse.coordinator.database;
 import io.lynse.backend.FilterOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.PageService;
-import io.lynse.coordinator.shardclient.MessageMemory;
+import io.lynse.coordinator.shardclient.data.MessageMemory;
 import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;

@@ -4,7 +4,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.search.GroupParts;
-import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.inventory.CollectionInventory;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.diagnosis;
 
 import io.lynse.coordinator.placement.HostLiveness;
-import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.error.ReasonCode;

@@ -6,7 +6,7 @@ import io.lynse.backend.health.HealthProblem.Level;
 import io.lynse.backend.health.StorageProblems;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
-import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.cluster.DataIntegrity;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.failover;
 
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;

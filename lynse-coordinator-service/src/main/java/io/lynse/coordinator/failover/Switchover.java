@@ -2,10 +2,10 @@ package io.lynse.coordinator.failover;
 
 import io.lynse.coordinator.failover.FailoverDecision.Promote;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.shardclient.GroupAssignment;
-import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.GroupAssignment;
+import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

@@ -1,9 +1,9 @@
 package io.lynse.coordinator.format;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.formation;
 
-import io.lynse.coordinator.shardclient.HostStatus;
+import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.LogSettings;

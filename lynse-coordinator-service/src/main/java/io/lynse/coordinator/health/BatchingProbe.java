@@ -1,9 +1,9 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.shardclient.BatchedProbe;
-import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.BatchedProbe;
+import io.lynse.coordinator.shardclient.control.GroupAssignment;
 import io.lynse.model.Deadline;
 
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.metadata.MetadataAdvice;
-import io.lynse.coordinator.shardclient.ChecksumStatus;
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.ChecksumStatus;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.files.MappingUsage;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;

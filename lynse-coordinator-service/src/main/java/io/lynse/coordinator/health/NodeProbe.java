@@ -1,13 +1,13 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.ProbeOutcome;
-import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.Transport;
+import io.lynse.coordinator.shardclient.control.GroupAssignment;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome.Contact;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.model.Deadline;
 import io.lynse.net.HttpClients;

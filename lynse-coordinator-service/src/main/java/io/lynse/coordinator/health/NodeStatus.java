@@ -1,7 +1,7 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.Transport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;

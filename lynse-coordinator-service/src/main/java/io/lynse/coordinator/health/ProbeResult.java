@@ -1,6 +1,6 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 
 /**

@@ -3,7 +3,7 @@ package io.lynse.coordinator.metadata;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.metadata;
 
-import io.lynse.coordinator.shardclient.OwnerClient;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
 import io.lynse.metadata.ClusterImage;
 
 import java.util.Optional;

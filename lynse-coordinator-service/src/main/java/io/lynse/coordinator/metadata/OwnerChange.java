@@ -1,6 +1,6 @@
 package io.lynse.coordinator.metadata;
 
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 
 import org.jspecify.annotations.Nullable;
 

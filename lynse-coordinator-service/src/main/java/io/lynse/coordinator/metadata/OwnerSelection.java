@@ -2,7 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 

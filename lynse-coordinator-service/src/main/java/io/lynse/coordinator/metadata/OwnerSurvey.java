@@ -2,8 +2,8 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerClient;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;

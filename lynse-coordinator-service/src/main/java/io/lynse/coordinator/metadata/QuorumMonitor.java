@@ -1,9 +1,9 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerClient;
-import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.PolledOwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
+import io.lynse.coordinator.shardclient.control.OwnerState;
+import io.lynse.coordinator.shardclient.control.PolledOwnerState;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.task.PeriodicTask;
 

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.shardclient.TlsFailure;
+import io.lynse.coordinator.shardclient.transport.TlsFailure;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.placement;
 
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.model.cluster.DataIntegrity;
 

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.recovery;
 
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.recovery;
 
 import io.lynse.coordinator.failover.ReshardingLoss;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;

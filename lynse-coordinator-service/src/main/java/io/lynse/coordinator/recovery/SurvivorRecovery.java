@@ -1,13 +1,13 @@
 package io.lynse.coordinator.recovery;
 
 import io.lynse.coordinator.shardclient.FanOut;
-import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.OwnerClient;
-import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.HostStatus;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
+import io.lynse.coordinator.shardclient.control.OwnerState;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.reshard;
 
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.GenerationClient;
-import io.lynse.coordinator.shardclient.GroupCatalog;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.ShardClient;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
+import io.lynse.coordinator.shardclient.data.GenerationClient;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding;
 import io.lynse.model.CollectionId;

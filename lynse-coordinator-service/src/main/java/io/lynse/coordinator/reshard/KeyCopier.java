@@ -1,7 +1,7 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.coordinator.routing.RowPartition;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;

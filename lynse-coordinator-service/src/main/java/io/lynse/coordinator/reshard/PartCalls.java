@@ -1,9 +1,9 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.EntryOutcome;
-import io.lynse.coordinator.shardclient.GenerationClient;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
+import io.lynse.coordinator.shardclient.data.GenerationClient;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.model.Deadline;
 import io.lynse.model.RequestId;

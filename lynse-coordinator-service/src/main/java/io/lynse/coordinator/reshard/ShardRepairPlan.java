@@ -1,7 +1,7 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.coordinator.collection.IncompleteShards;
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;

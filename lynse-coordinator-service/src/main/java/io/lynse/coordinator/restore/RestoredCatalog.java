@@ -2,8 +2,8 @@ package io.lynse.coordinator.restore;
 
 import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.coordinator.restore.GroupRestore.RestoreContext;
-import io.lynse.coordinator.shardclient.GroupCatalog;
-import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
+import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

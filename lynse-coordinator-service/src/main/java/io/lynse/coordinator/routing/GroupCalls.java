@@ -1,11 +1,11 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.shardclient.EntryOutcome;
-import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
-import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
+import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.data.ReadFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

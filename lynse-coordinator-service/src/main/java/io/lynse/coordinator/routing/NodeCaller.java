@@ -1,13 +1,13 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls;
 import io.lynse.coordinator.shardclient.InFlightCalls.Call;
 import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.Transport;
+import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

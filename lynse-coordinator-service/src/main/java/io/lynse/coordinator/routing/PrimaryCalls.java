@@ -2,10 +2,10 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.routing.WriteAttempts.Next;
 import io.lynse.coordinator.routing.WriteAttempts.Verdict;
-import io.lynse.coordinator.shardclient.EntryOutcome;
-import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ShardClient;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
+import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

@@ -5,7 +5,7 @@ import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.ReadKind;
-import io.lynse.coordinator.shardclient.GroupHits;
+import io.lynse.coordinator.shardclient.data.GroupHits;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -1,6 +1,8 @@
 package io.lynse.coordinator.shardclient;
 
 import io.grpc.Context;
+import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.QueryControl;

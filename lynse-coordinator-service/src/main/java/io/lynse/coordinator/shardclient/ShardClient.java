@@ -6,6 +6,36 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
+import io.lynse.coordinator.shardclient.control.DeclarationSender;
+import io.lynse.coordinator.shardclient.control.GroupAssignment;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.HostClient;
+import io.lynse.coordinator.shardclient.control.IndexProgress;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
+import io.lynse.coordinator.shardclient.control.PolledOwnerState;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.StorageReport;
+import io.lynse.coordinator.shardclient.data.BatchReplyReader;
+import io.lynse.coordinator.shardclient.data.BlobClient;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
+import io.lynse.coordinator.shardclient.data.GenerationClient;
+import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.data.GroupHits;
+import io.lynse.coordinator.shardclient.data.MessageMemory;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.PageClient;
+import io.lynse.coordinator.shardclient.data.ReadFence;
+import io.lynse.coordinator.shardclient.data.SearchClient;
+import io.lynse.coordinator.shardclient.data.ValueClient;
+import io.lynse.coordinator.shardclient.transport.CallErrors;
+import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
+import io.lynse.coordinator.shardclient.transport.ChunkedUpload;
+import io.lynse.coordinator.shardclient.transport.NodeCalls;
+import io.lynse.coordinator.shardclient.transport.NodeTransports;
+import io.lynse.coordinator.shardclient.transport.TlsFailure;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -105,16 +135,16 @@ public final class ShardClient {
      * Estimated fixed heap overhead per query, for the reply message, the decoded record and the
      * merged result.
      */
-    static final long QUERY_BYTES = 512;
+    public static final long QUERY_BYTES = 512;
 
     /** Number of copies of the hits that are on the heap during a search. */
-    static final long HIT_COPIES = 3;
+    public static final long HIT_COPIES = 3;
 
     /**
      * Estimated heap overhead per row read, excluding vector and fields: its id, its order stamp
      * and its position in the merged result.
      */
-    static final long READ_ROW_BYTES = 256;
+    public static final long READ_ROW_BYTES = 256;
 
     private final NodeAddress address;
     private final NodeTransports transports;

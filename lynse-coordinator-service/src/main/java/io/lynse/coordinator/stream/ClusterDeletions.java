@@ -3,7 +3,7 @@ package io.lynse.coordinator.stream;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.model.Deadline;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;

@@ -7,7 +7,7 @@ import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;

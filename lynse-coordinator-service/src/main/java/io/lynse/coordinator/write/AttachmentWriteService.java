@@ -2,7 +2,7 @@ package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.routing.RowPartition;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.coordinator.write.WriteService.PartEncoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;

@@ -2,7 +2,7 @@ package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.routing.BucketHash;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;

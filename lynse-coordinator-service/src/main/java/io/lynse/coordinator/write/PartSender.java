@@ -5,7 +5,7 @@ import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.coordinator.routing.RowPartition.Part;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -5,7 +5,7 @@ import io.lynse.coordinator.routing.GenerationWrite;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.routing.RowPartition.Part;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.coordinator.write.PartSender.Plan;
 import io.lynse.coordinator.write.PartSender.Sent;
 import io.lynse.error.LynseError;

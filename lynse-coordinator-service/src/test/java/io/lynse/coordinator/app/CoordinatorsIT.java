@@ -20,6 +20,8 @@ import io.lynse.backend.ValueOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.config.settings.ApiKeys;
+import io.lynse.coordinator.app.status.ClusterStatusController;
+import io.lynse.coordinator.app.status.CoordinatorInfo;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.CoordinatorPeers;

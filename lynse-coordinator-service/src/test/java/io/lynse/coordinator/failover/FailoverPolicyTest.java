@@ -8,7 +8,7 @@ import io.lynse.coordinator.failover.FailoverDecision.HandOver;
 import io.lynse.coordinator.failover.FailoverDecision.Keep;
 import io.lynse.coordinator.failover.FailoverDecision.NoSafeMember;
 import io.lynse.coordinator.failover.FailoverDecision.Promote;
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.files.MappingUsage;

@@ -4,7 +4,6 @@ import static io.lynse.coordinator.formation.FakeSeed.host;
 import static io.lynse.model.cluster.HostRole.INGEST;
 import static io.lynse.model.cluster.HostRole.META;
 import static io.lynse.model.cluster.HostRole.QUERY;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -14,8 +13,8 @@ import io.lynse.coordinator.formation.BootstrapDecision.Observe;
 import io.lynse.coordinator.formation.BootstrapDecision.Refuse;
 import io.lynse.coordinator.formation.BootstrapDecision.Start;
 import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
-import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.ClusterImage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.formation;
 
-import io.lynse.coordinator.shardclient.HostStatus;
+import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;

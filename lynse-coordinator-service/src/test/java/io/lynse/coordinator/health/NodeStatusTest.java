@@ -3,7 +3,7 @@ package io.lynse.coordinator.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.files.MappingUsage;
 import io.lynse.metadata.MemberImage;

@@ -2,7 +2,7 @@ package io.lynse.coordinator.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;

@@ -3,7 +3,7 @@ package io.lynse.coordinator.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.cluster.HostRole;

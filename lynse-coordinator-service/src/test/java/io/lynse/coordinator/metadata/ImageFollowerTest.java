@@ -2,7 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.shardclient.OwnerClient.Update;
+import io.lynse.coordinator.shardclient.control.OwnerClient.Update;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;

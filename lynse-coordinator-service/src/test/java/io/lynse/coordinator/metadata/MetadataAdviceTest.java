@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;

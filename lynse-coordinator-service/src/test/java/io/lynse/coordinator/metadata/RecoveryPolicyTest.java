@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.metadata.RecoveryPolicy.Member;
 import io.lynse.coordinator.metadata.RecoveryPolicy.NodeResponse;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseEpoch;

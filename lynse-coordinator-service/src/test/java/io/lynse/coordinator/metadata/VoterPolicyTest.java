@@ -3,8 +3,8 @@ package io.lynse.coordinator.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.coordinator.shardclient.control.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState.Owner;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;

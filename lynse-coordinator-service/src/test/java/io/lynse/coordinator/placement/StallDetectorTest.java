@@ -3,8 +3,8 @@ package io.lynse.coordinator.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.files.MappingUsage;
 import io.lynse.model.FormatLevel;

@@ -2,7 +2,7 @@ package io.lynse.coordinator.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;

@@ -3,7 +3,7 @@ package io.lynse.coordinator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.metadata.InMemoryAuthority;
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.metadata.InMemoryAuthority;
-import io.lynse.coordinator.shardclient.EntryOutcome;
 import io.lynse.coordinator.shardclient.FakeShard;
-import io.lynse.coordinator.shardclient.GroupAssignment;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.GroupAssignment;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

@@ -2,6 +2,8 @@ package io.lynse.coordinator.shardclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;

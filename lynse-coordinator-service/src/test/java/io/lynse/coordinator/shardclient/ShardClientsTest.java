@@ -3,6 +3,7 @@ package io.lynse.coordinator.shardclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.model.Deadline;
 
 import org.junit.jupiter.api.Test;

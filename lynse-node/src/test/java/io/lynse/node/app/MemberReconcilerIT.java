@@ -12,7 +12,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
-import io.lynse.shard.grpc.Credentials;
+import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.ReplicaHost;
 import io.lynse.shard.member.MemberSettings;

@@ -20,7 +20,7 @@ import io.lynse.shard.upload.SingleUpload;
 import io.lynse.shard.upload.UploadTarget;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.wire.v1.MetadataCollection;
 import io.lynse.wire.v1.MetadataImage;
 

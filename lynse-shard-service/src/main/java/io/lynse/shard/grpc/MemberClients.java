@@ -2,9 +2,13 @@ package io.lynse.shard.grpc;
 
 import io.grpc.ManagedChannel;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.replication.GrpcPeers;
+import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
+import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.shard.replica.ReplicationPeers;
-import io.lynse.shard.snapshot.RemoteSnapshotSources;
+import io.lynse.shard.transfer.RemoteSnapshotSources;
 import io.lynse.shard.upload.StoreCheck;
 
 import java.util.Map;

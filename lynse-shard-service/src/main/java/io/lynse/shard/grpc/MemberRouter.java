@@ -11,6 +11,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.wire.v1.MemberProbe;
 import io.lynse.wire.v1.ProbeReply;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Passes each call to the hosted member that its header names. */
-record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
+public record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
@@ -67,7 +68,7 @@ record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
     }
 
     /** Returns a hash of the state of the named members. Never blocks. */
-    long stateDigest(List<String> names, boolean replacesProbes) {
+    public long stateDigest(List<String> names, boolean replacesProbes) {
         long digest = 0;
         for (String name : names) {
             MemberEndpoint endpoint = members.apply(name).orElse(null);
@@ -77,7 +78,7 @@ record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
     }
 
     /** Starts the probe of one member without blocking. */
-    CompletableFuture<ProbeReply> startProbe(MemberProbe probe, Deadline deadline) {
+    public CompletableFuture<ProbeReply> startProbe(MemberProbe probe, Deadline deadline) {
         return members.apply(probe.getMember())
                 .flatMap(endpoint -> endpoint.startProbe(probe.getRequest(), deadline))
                 .orElseThrow(() -> new LynseException(absent(probe.getMember())));

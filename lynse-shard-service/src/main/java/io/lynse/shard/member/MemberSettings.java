@@ -4,8 +4,8 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
-import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.stream.StreamServices;
+import io.lynse.shard.transfer.CatchUpSettings;
 
 import java.nio.file.Path;
 import java.time.Duration;

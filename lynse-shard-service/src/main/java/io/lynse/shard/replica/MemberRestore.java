@@ -1,13 +1,13 @@
 package io.lynse.shard.replica;
 
 import io.lynse.model.cluster.Lsn;
-import io.lynse.shard.snapshot.CatchUpProgress;
-import io.lynse.shard.snapshot.StoredSnapshots;
-import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.CatchUpProgress;
+import io.lynse.shard.transfer.StoredSnapshots;
+import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.directory.AtomicFile;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

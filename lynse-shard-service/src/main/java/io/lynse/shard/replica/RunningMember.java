@@ -23,13 +23,13 @@ import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
-import io.lynse.shard.snapshot.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

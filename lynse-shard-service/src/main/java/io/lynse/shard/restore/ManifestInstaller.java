@@ -12,14 +12,14 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ParallelTransfers;
-import io.lynse.shard.snapshot.StoredSnapshots;
+import io.lynse.shard.transfer.StoredSnapshots;
 import io.lynse.storage.dataset.CheckpointFile;
-import io.lynse.storage.snapshot.CheckpointManifest;
-import io.lynse.storage.snapshot.CorruptSnapshotException;
-import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
-import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointManifest;
+import io.lynse.storage.transfer.CorruptSnapshotException;
+import io.lynse.storage.transfer.IncomingFiles.AppendResult;
+import io.lynse.storage.transfer.IncomingFiles.MissingRange;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DirectoryLayout;
-import io.lynse.storage.snapshot.SnapshotSalvage;
+import io.lynse.storage.transfer.SnapshotSalvage;
 import io.lynse.streams.StreamSalvage;
 
 import java.io.IOException;

@@ -26,8 +26,8 @@ import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.EpochEnd;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotReceiver;
 import io.lynse.streams.StreamDataset;
 
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 import io.lynse.storage.dataset.CheckpointFile;
-import io.lynse.storage.snapshot.FileChecksum;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.FileChecksum;
+import io.lynse.storage.transfer.SnapshotLease;
 
 import org.jspecify.annotations.Nullable;
 

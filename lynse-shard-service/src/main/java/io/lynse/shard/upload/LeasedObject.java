@@ -3,7 +3,7 @@ package io.lynse.shard.upload;
 import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.objectstore.store.ObjectStore.ObjectContent;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 
 import java.io.InputStream;
 import java.io.SequenceInputStream;

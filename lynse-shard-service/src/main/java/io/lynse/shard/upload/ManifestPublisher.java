@@ -25,7 +25,7 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.DirectoryLayout;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.StreamInventory;
 import io.lynse.streams.StreamSalvage;
 import io.lynse.streams.segment.SegmentObject;

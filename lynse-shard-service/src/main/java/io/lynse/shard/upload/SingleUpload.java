@@ -7,7 +7,7 @@ import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ParallelTransfers;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.StreamInventory;
 
 import java.time.Instant;

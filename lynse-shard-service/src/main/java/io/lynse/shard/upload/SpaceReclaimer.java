@@ -4,7 +4,7 @@ import io.lynse.objectstore.policy.DroppedData;
 import io.lynse.objectstore.policy.GarbageScan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.streams.StreamInventory;
 
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,7 @@ import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.LogFrame;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.LogTrimmedException;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.wire.v1.EntryType;
 
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.engine.IndexMemory;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.transfer.CatchUpSettings;
 import io.lynse.storage.log.RetentionLimits;
 
 import org.junit.jupiter.api.Test;

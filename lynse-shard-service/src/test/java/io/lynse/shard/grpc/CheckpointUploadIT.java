@@ -24,7 +24,7 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.shard.upload.UploadResources;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotReceiver;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MemberRef;

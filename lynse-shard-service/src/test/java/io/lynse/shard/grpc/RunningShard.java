@@ -18,13 +18,18 @@ import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.entry.EncodedEntry;
+import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.replication.GrpcPeers;
+import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
+import io.lynse.shard.grpc.transport.Credentials;
+import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metadata.OwnerSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
-import io.lynse.shard.snapshot.CatchUp;
-import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.transfer.CatchUp;
+import io.lynse.shard.transfer.CatchUpSettings;
 import io.lynse.tls.Tls;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.EntryType;
@@ -55,12 +60,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A shard's engine and gRPC listener on a free port, with a client for it. */
-final class RunningShard implements AutoCloseable {
+public final class RunningShard implements AutoCloseable {
 
     static final String URI = "http://shard:7638";
-    static final String GROUP = "sg0";
+    public static final String GROUP = "sg0";
 
-    final Engine engine;
+    public final Engine engine;
     final NodeMembership membership;
     final MemberDriver member;
     final MetadataOwner owner;
@@ -68,7 +73,7 @@ final class RunningShard implements AutoCloseable {
     /** The heap budget. All requests of these tests are small enough to be on the heap. */
     final MemoryBudget budget;
 
-    final GrpcServer server;
+    public final GrpcServer server;
     final ManagedChannel channel;
     private final @Nullable String sentKey;
 
@@ -82,7 +87,7 @@ final class RunningShard implements AutoCloseable {
      * @param keys the keys that the node accepts
      * @param sentKey the key that the client sends, or null
      */
-    static RunningShard open(Path directory, ApiKeys keys, @Nullable String sentKey)
+    public static RunningShard open(Path directory, ApiKeys keys, @Nullable String sentKey)
             throws IOException {
         return new RunningShard(
                 directory,
@@ -142,7 +147,7 @@ final class RunningShard implements AutoCloseable {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     }
 
-    Channel authenticatedChannel() {
+    public Channel authenticatedChannel() {
         if (sentKey == null) return channel;
         var headers = new Metadata();
         headers.put(
@@ -162,7 +167,7 @@ final class RunningShard implements AutoCloseable {
     }
 
     /** Makes this node the primary of its group in the given epoch. */
-    ProbeReply promote(long epoch) {
+    public ProbeReply promote(long epoch) {
         return probe(view(epoch, epoch));
     }
 
@@ -197,7 +202,7 @@ final class RunningShard implements AutoCloseable {
         return Fence.newBuilder().setGroup(GROUP).setPrimaryEpoch(epoch).build();
     }
 
-    WriteReply write(long epoch, EntryType type, MessageLite message) {
+    public WriteReply write(long epoch, EntryType type, MessageLite message) {
         return write(epoch, EncodedEntry.of(type, message));
     }
 
@@ -274,7 +279,7 @@ final class RunningShard implements AutoCloseable {
     }
 
     /** Collects all messages of a response stream. */
-    static final class Collector<T> implements StreamObserver<T> {
+    public static final class Collector<T> implements StreamObserver<T> {
 
         private final List<T> values = new ArrayList<>();
         private final CompletableFuture<List<T>> done = new CompletableFuture<>();
@@ -294,7 +299,7 @@ final class RunningShard implements AutoCloseable {
             done.complete(values);
         }
 
-        List<T> all() {
+        public List<T> all() {
             try {
                 return done.get(2, TimeUnit.MINUTES);
             } catch (ExecutionException failed) {

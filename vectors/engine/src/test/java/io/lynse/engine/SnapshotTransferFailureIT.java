@@ -11,12 +11,12 @@ import io.lynse.model.Ids;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.log.RetentionLimits;
-import io.lynse.storage.snapshot.CheckpointManifest;
-import io.lynse.storage.snapshot.CorruptSnapshotException;
-import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
-import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
-import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointManifest;
+import io.lynse.storage.transfer.CorruptSnapshotException;
+import io.lynse.storage.transfer.IncomingFiles.AppendResult;
+import io.lynse.storage.transfer.IncomingFiles.MissingRange;
+import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.junit.jupiter.api.Test;
 

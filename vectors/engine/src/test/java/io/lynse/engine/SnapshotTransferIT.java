@@ -23,9 +23,9 @@ import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.EpochEnd;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotReceiver;
 import io.lynse.wire.v1.EntryType;
 
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
-import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
-import io.lynse.storage.snapshot.SnapshotContents;
-import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.storage.transfer.IncomingFiles.AppendResult;
+import io.lynse.storage.transfer.IncomingFiles.MissingRange;
+import io.lynse.storage.transfer.SnapshotContents;
+import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotReceiver;
 
 import java.nio.ByteBuffer;
 import java.util.Objects;

@@ -15,7 +15,7 @@ import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,7 +8,7 @@ import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.log.LogPin;
 import io.lynse.storage.log.WriteAheadLog;
-import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.transfer.SnapshotLease;
 
 import org.jspecify.annotations.Nullable;
 

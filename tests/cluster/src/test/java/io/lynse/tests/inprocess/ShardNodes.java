@@ -2,8 +2,8 @@ package io.lynse.tests.inprocess;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.model.cluster.GrpcPort;
-import io.lynse.shard.grpc.GrpcGroupMetadata;
-import io.lynse.shard.grpc.NodeChannels;
+import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tls.Tls;
 

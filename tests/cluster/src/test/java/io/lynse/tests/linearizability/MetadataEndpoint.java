@@ -1,7 +1,7 @@
 package io.lynse.tests.linearizability;
 
 import io.lynse.coordinator.metadata.RaftMetadataAuthority;
-import io.lynse.coordinator.shardclient.OwnerClient;
+import io.lynse.coordinator.shardclient.control.OwnerClient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;

@@ -17,7 +17,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
-import io.lynse.shard.grpc.Credentials;
+import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.ReplicaHost;
 import io.lynse.shard.member.MemberSettings;

@@ -5,7 +5,7 @@ import static io.lynse.tests.replication.ManualCluster.deadline;
 import io.lynse.coordinator.reshard.GenerationCalls;
 import io.lynse.coordinator.reshard.GenerationPart;
 import io.lynse.coordinator.reshard.GroupGenerations;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Generation;

@@ -360,10 +360,8 @@ final class ArchitectureRules {
                 .resideInAnyPackage(
                         layout.packagesUnder("shard.replication"),
                         layout.packagesUnder("shard.replica"),
-                        layout.packagesUnder("shard.snapshot"))
-                .or(
-                        nameMatching(
-                                ".*\\.shard\\.grpc\\.(ReplicationService|GrpcPeers|CheckpointFilesService|GrpcSnapshotSources)(\\$.*)?"))
+                        layout.packagesUnder("shard.transfer"))
+                .or(nameMatching(".*\\.shard\\.grpc\\.replication\\..*"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(layout.packagesUnder("engine"));

@@ -26,7 +26,8 @@ record Layout(String root) {
 
     /**
      * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are
-     * built by a collection's merges, traversed by searches, and reported in the index status.
+     * built by a collection's merges, traversed by searches, and reported in the index status. The
+     * calls between nodes are split by subject.
      */
     private static final Set<String> SHARED =
             Set.of(
@@ -35,7 +36,12 @@ record Layout(String root) {
                     "engine.vector.ivf",
                     "engine.vector.hnsw",
                     "engine.vector.hnsw.codec",
-                    "engine.vector.hnsw.merge");
+                    "engine.vector.hnsw.merge",
+                    "coordinator.shardclient.control",
+                    "coordinator.shardclient.data",
+                    "coordinator.shardclient.transport",
+                    "shard.grpc.control",
+                    "shard.grpc.transport");
 
     /** Folders that only group features. Each of their subpackages is a feature of its own. */
     private static final Set<String> FEATURE_GROUPS = Set.of("derived", "inverted");

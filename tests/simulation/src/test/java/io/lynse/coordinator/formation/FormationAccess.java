@@ -1,8 +1,8 @@
 package io.lynse.coordinator.formation;
 
 import io.lynse.coordinator.config.HostLayout;
-import io.lynse.coordinator.shardclient.HostStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.ClusterImage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.coordinator.shardclient.control.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState.Owner;
 import io.lynse.metadata.Topology;
 
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.http.RequestBodies;

@@ -1,7 +1,7 @@
 package io.lynse.tests.processes.recovery;
 
-import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.coordinator.shardclient.control.NodeReport;
+import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.model.cluster.Lsn;
 
 /**

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation.catalog;
 
 import io.lynse.coordinator.collection.CatalogRepair;
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;

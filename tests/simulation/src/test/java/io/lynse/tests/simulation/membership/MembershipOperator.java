@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation.membership;
 
 import io.lynse.coordinator.formation.SecondClusterPolicy.Verdict;
-import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.coordinator.shardclient.control.OwnerState.Owner;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.World;
 import io.lynse.tests.simulation.membership.MembershipSimulation.Count;

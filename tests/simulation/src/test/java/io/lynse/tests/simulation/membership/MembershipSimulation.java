@@ -2,7 +2,7 @@ package io.lynse.tests.simulation.membership;
 
 import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.metadata.FormationDecision;
-import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.coordinator.shardclient.control.OwnerState.Owner;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.ShardGroupImage;

@@ -2,8 +2,8 @@ package io.lynse.tests.simulation.membership;
 
 import io.lynse.coordinator.metadata.MetadataAccess;
 import io.lynse.coordinator.placement.MetadataVoters;
-import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.coordinator.shardclient.control.OwnerState;
+import io.lynse.coordinator.shardclient.control.OwnerState.Owner;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
 import io.lynse.tests.oracle.Violation;

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation.reshard;
 
 import io.lynse.coordinator.collection.CatalogRepair;
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;

@@ -4,7 +4,7 @@ import io.lynse.coordinator.reshard.GenerationCalls;
 import io.lynse.coordinator.reshard.GenerationPart;
 import io.lynse.coordinator.reshard.ShardRepair;
 import io.lynse.coordinator.reshard.ShardRepairPlan;
-import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;

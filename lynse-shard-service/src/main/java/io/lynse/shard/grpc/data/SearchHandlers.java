@@ -1,0 +1,146 @@
+package io.lynse.shard.grpc.data;
+
+import io.lynse.engine.Engine;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
+import io.lynse.shard.grpc.transport.Deadlines;
+import io.lynse.shard.grpc.transport.Replies;
+import io.lynse.wire.AttachedVectorWire;
+import io.lynse.wire.BulkMessage;
+import io.lynse.wire.ScoreWire;
+import io.lynse.wire.TextWire;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.ScoreRowsRequest;
+import io.lynse.wire.v1.SearchOptions;
+import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchSparseRequest;
+import io.lynse.wire.v1.SearchTextRequest;
+import io.lynse.wire.v1.SearchVectorFieldRequest;
+
+import org.jspecify.annotations.Nullable;
+
+/** Builds the responses to text, sparse and named-field searches. */
+public record SearchHandlers(Engine engine, ReadCalls calls) {
+
+    /** The size of a hit's id and score in the reply message, which holds a second copy of them. */
+    public static final long HIT_BYTES = Long.BYTES + Float.BYTES;
+
+    public BulkMessage textStatistics(SearchTextRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        return new BulkMessage(
+                TextWire.statistics(
+                        engine.textStatistics(
+                                collection, query(request), memory, Deadlines.untilCancelled())));
+    }
+
+    public BulkMessage searchText(SearchTextRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        TextStatistics global =
+                request.hasStatistics()
+                        ? Replies.decode(
+                                "statistics", () -> TextWire.statistics(request.getStatistics()))
+                        : null;
+        return reply(
+                collection,
+                engine.searchText(
+                        collection, query(request), global, memory, Deadlines.untilCancelled()),
+                memory);
+    }
+
+    public BulkMessage sparseStatistics(SearchSparseRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        SparseVector vector =
+                Replies.decode(
+                        "vector", () -> AttachedVectorWire.sparseKeepingZeros(request.getVector()));
+        SearchOptions options = request.getOptions();
+        Condition corpus = options.hasWhere() ? new Condition(options.getWhere()) : null;
+        return new BulkMessage(
+                AttachedVectorWire.statistics(
+                        engine.sparseStatistics(
+                                collection,
+                                field(request),
+                                vector,
+                                corpus,
+                                memory,
+                                Deadlines.untilCancelled())));
+    }
+
+    public BulkMessage searchSparse(SearchSparseRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        SparseVector vector =
+                Replies.decode(
+                        "vector", () -> AttachedVectorWire.sparseKeepingZeros(request.getVector()));
+        return reply(
+                collection,
+                engine.searchSparse(
+                        collection,
+                        field(request),
+                        vector,
+                        options(request.getOptions()),
+                        memory,
+                        Deadlines.untilCancelled()),
+                memory);
+    }
+
+    public BulkMessage searchVectorField(SearchVectorFieldRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        var query =
+                new Query(
+                        Replies.decode("vector", () -> Wire.vector(request.getVector())),
+                        options(request.getOptions()));
+        if (query.options().metric() == null) {
+            throw new LynseException(
+                    LynseError.invalid("options", "a search of a named field requires a metric"));
+        }
+        return reply(
+                collection,
+                engine.searchVectorField(
+                        collection, request.getField(), query, memory, Deadlines.untilCancelled()),
+                memory);
+    }
+
+    public BulkMessage score(ScoreRowsRequest request, RequestMemory memory) {
+        CollectionId collection =
+                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+        ScoreRequest decoded = Replies.decode("scorer", () -> ScoreWire.request(request));
+        return reply(
+                collection,
+                engine.score(collection, decoded, memory, Deadlines.untilCancelled()),
+                memory);
+    }
+
+    private BulkMessage reply(CollectionId collection, Hits hits, RequestMemory memory) {
+        memory.countHeap(hits.size() * HIT_BYTES);
+        return new BulkMessage(
+                SearchReply.newBuilder()
+                        .setHits(Wire.hits(hits))
+                        .setHoldsTextIds(engine.stats(collection, false).holdsTextIds())
+                        .build());
+    }
+
+    private static @Nullable String field(SearchSparseRequest request) {
+        return request.hasField() ? request.getField() : null;
+    }
+
+    private static TextQuery query(SearchTextRequest request) {
+        return Replies.decode("options", () -> TextWire.query(request));
+    }
+
+    public static Query.Options options(SearchOptions options) {
+        return Replies.decode("options", () -> Wire.options(options));
+    }
+}

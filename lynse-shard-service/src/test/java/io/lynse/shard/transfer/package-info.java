@@ -1,0 +1,6 @@
+/** Tests snapshot transfer between real engines, with injected failures. */
+@NullMarked
+package io.lynse.shard.transfer;
+
+import org.jspecify.annotations.NullMarked;
+
