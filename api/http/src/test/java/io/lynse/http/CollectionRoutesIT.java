@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.lynse.backend.InMemoryDatabases;
 import io.lynse.error.LynseError;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.ReadContext;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,7 +2,6 @@ package io.lynse.http;
 
 import static io.lynse.http.TestServer.body;
 import static io.lynse.http.TestServer.text;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.Backend;
@@ -19,7 +18,7 @@ import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,13 @@
 package io.lynse.http;
 
 import static io.lynse.http.TestServer.body;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.backend.InMemoryDatabases;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ReadContext.Consistency;
-import io.lynse.model.ReadContext.From;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.request.ReadContext.Consistency;
+import io.lynse.model.request.ReadContext.From;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

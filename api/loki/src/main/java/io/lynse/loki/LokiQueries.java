@@ -3,7 +3,7 @@ package io.lynse.loki;
 import io.lynse.events.query.QueryBuilder;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.logs.RowBuffer;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;

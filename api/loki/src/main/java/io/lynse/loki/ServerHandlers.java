@@ -6,7 +6,7 @@ import io.lynse.http.app.HealthChecks;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.query.logql.LogQl;
 
 import jakarta.servlet.http.HttpServletResponse;

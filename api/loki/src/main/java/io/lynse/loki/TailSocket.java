@@ -8,7 +8,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.logs.TailRoute;
 import io.lynse.http.logs.TailStream;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.logql.LogEntry;

@@ -3,11 +3,9 @@ package io.lynse.shippers;
 import static io.lynse.http.logs.LogTestServer.assertError;
 import static io.lynse.http.logs.LogTestServer.data;
 import static io.lynse.http.logs.LogTestServer.encoded;
-
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -16,7 +14,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.lynse.http.TestServer;
 import io.lynse.http.logs.LogTestServer;
 import io.lynse.loki.LokiRoutes;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.budget.QueryBudget;
 
 import jakarta.servlet.Filter;

@@ -3,7 +3,7 @@ package io.lynse.alerts;
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

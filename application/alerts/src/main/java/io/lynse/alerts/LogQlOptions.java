@@ -1,6 +1,6 @@
 package io.lynse.alerts;
 
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.alerts;
 
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryThreads;

@@ -1,6 +1,6 @@
 package io.lynse.alerts;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.execution.DistributedQueries;
 
 import java.util.List;

@@ -3,7 +3,7 @@ package io.lynse.alerts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.maintenance.retention.AgreedTime;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 
 import org.jspecify.annotations.Nullable;

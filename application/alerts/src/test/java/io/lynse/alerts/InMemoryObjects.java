@@ -4,9 +4,9 @@ import io.lynse.backend.saved.SavedObjectStorage;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.blob.SavedObjectChange;
+import io.lynse.model.request.Deadline;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,16 +1,15 @@
 package io.lynse.alerts;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.error.LynseException;
 import io.lynse.maintenance.retention.AgreedTime;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 

@@ -1,7 +1,7 @@
 package io.lynse.backend;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.ReadContext;
 
 /**
  * The operations that a service provides to the HTTP API, grouped by capability. A shard node and a

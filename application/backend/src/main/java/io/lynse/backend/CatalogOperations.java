@@ -1,16 +1,16 @@
 package io.lynse.backend;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.CollectionSwitch;
-import io.lynse.model.Deadline;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

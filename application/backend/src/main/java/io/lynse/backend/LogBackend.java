@@ -4,8 +4,8 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.LabelRouting;
+import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
 

@@ -1,18 +1,18 @@
 package io.lynse.backend;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowDigest;
-import io.lynse.model.RowId;
-import io.lynse.model.TypedOperator;
-import io.lynse.model.WholeRow;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.TypedOperator;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowDigest;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 
 import java.util.List;
 import java.util.stream.Gatherers;

@@ -1,9 +1,9 @@
 package io.lynse.backend;
 
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

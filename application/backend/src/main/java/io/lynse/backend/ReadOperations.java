@@ -2,14 +2,14 @@ package io.lynse.backend;
 
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Rows;
 
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.lynse.backend;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.Hits;
 import io.lynse.model.text.TextQuery;
 
 /** Runs text searches. See {@link Backend} for the common contract. */

@@ -1,13 +1,13 @@
 package io.lynse.backend;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +21,8 @@ public interface ValueOperations {
     /**
      * Returns the most frequent strings, integers and booleans in {@link ValueCount#ORDER}. The
      * counts are exact, and a row counts once for each of its distinct elements. Fails with
-     * InvalidArgument if the rows have more than {@link io.lynse.model.FacetCounter#VALUES_MAX}
-     * distinct values.
+     * InvalidArgument if the rows have more than {@link
+     * io.lynse.model.search.FacetCounter#VALUES_MAX} distinct values.
      */
     List<ValueCount> facet(
             CollectionName name,

@@ -2,19 +2,19 @@ package io.lynse.backend;
 
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,12 @@ package io.lynse.backend;
 
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
 
 import org.jspecify.annotations.Nullable;
 

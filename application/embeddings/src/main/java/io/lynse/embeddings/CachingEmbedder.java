@@ -4,7 +4,7 @@ import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
 import io.micrometer.core.instrument.Counter;

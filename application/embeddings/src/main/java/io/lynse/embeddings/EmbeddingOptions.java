@@ -1,7 +1,7 @@
 package io.lynse.embeddings;
 
-import static io.lynse.model.CollectionProperties.EMBEDDING_MODEL;
-import static io.lynse.model.CollectionProperties.EMBED_FIELD;
+import static io.lynse.model.collection.CollectionProperties.EMBEDDING_MODEL;
+import static io.lynse.model.collection.CollectionProperties.EMBED_FIELD;
 
 import io.lynse.model.text.Embedder;
 

@@ -4,7 +4,7 @@ import io.lynse.config.settings.EmbeddingSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.CaBundle;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.net.HttpClients;
 import io.lynse.net.OutboundProxies;

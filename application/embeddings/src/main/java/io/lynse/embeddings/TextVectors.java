@@ -1,22 +1,22 @@
 package io.lynse.embeddings;
 
-import static io.lynse.model.CollectionProperties.EMBEDDING_MODEL;
-import static io.lynse.model.CollectionProperties.EMBED_FIELD;
+import static io.lynse.model.collection.CollectionProperties.EMBEDDING_MODEL;
+import static io.lynse.model.collection.CollectionProperties.EMBED_FIELD;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.FieldPicker;
 import io.lynse.model.field.Fields;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
 

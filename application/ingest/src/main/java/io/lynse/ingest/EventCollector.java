@@ -14,9 +14,9 @@ import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.LogEvent;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.LabelRouting;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.ingest;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,8 +8,8 @@ import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
 
 import org.jspecify.annotations.Nullable;
 

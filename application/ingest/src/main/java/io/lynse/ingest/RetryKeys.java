@@ -1,6 +1,6 @@
 package io.lynse.ingest;
 
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.IdempotencyKey;
 
 import org.jspecify.annotations.Nullable;
 

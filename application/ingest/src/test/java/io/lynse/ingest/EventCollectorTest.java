@@ -10,9 +10,9 @@ import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.LogSettings;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 

@@ -2,7 +2,7 @@ package io.lynse.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.IdempotencyKey;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.lynse.snapshots;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 import io.lynse.net.Retries;
 
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.lynse.snapshots;
 
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,17 +3,6 @@ package io.lynse.snapshots;
 import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.RowAttachments;
@@ -21,10 +10,21 @@ import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,7 +105,7 @@ final class CollectionLoader {
             return catalog.openCollection(name, spec, false, deadline);
         return catalog.createCollection(
                 name,
-                new io.lynse.model.CollectionDefinition(
+                new io.lynse.model.collection.CollectionDefinition(
                         spec, mode, definition.indexParameters(), List.of(), Map.of()),
                 deadline);
     }

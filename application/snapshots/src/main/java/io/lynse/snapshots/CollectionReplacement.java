@@ -4,10 +4,10 @@ import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSwitch;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSwitch;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

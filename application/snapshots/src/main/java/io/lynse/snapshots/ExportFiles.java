@@ -1,16 +1,16 @@
 package io.lynse.snapshots;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionOptions;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.collection.CollectionOptions;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

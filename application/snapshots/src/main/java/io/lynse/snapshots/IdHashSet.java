@@ -2,7 +2,7 @@ package io.lynse.snapshots;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Checksums;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;

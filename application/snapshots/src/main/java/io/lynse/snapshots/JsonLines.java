@@ -1,6 +1,6 @@
 package io.lynse.snapshots;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.text.Encodings;
 
 import org.jspecify.annotations.Nullable;

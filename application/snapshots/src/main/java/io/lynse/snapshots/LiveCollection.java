@@ -3,17 +3,17 @@ package io.lynse.snapshots;
 import io.lynse.backend.Backend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.filter.RowSelection;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.Rows;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.files.DurableFiles;
 import io.lynse.files.FileTrees;
 import io.lynse.model.Checksums;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.snapshots;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.row.ElementType;
 import io.lynse.text.TextFile;
 
 import org.jspecify.annotations.Nullable;

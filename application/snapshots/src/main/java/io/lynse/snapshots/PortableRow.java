@@ -1,10 +1,10 @@
 package io.lynse.snapshots;
 
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

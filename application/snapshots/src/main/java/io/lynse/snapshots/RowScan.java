@@ -4,16 +4,16 @@ import io.lynse.backend.Backend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Rows;
 
 import org.jspecify.annotations.Nullable;
 

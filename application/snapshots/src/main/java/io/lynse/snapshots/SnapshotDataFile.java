@@ -1,8 +1,6 @@
 package io.lynse.snapshots;
 
 import io.lynse.memory.MemoryPlan;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.RowAttachments;
@@ -10,6 +8,8 @@ import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.snapshots;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import java.time.Instant;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.lynse.snapshots;
 
 import io.lynse.model.Checksums;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Names;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.Names;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.text.TextFile;

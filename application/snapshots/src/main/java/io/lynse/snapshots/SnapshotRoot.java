@@ -2,8 +2,8 @@ package io.lynse.snapshots;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Names;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.Names;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

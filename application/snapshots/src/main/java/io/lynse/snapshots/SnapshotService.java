@@ -4,12 +4,12 @@ import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

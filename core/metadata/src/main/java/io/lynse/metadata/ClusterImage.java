@@ -1,11 +1,11 @@
 package io.lynse.metadata;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.LabelRouting;
-import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

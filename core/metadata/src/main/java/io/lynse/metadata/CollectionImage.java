@@ -1,13 +1,13 @@
 package io.lynse.metadata;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,21 +1,21 @@
 package io.lynse.metadata;
 
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.CollectionSwitch;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.LogSettings;
-import io.lynse.model.PropertyChange;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.CollectionSwitch;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.metadata;
 
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 /**
  * A coordinator that has announced itself. The record has no timestamp. Each observer measures, on

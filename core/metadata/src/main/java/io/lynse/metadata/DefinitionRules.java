@@ -2,15 +2,15 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.PropertyChange;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.lynse.metadata;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSwitch;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.reshard.CollectionAccess;
 
 import java.util.List;

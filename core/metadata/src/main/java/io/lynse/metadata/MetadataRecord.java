@@ -1,15 +1,15 @@
 package io.lynse.metadata;
 
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionId;
-import io.lynse.model.LogSettings;
-import io.lynse.model.PropertyChange;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.logs.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.metadata;
 
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

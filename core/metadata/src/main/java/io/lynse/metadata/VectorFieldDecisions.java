@@ -1,9 +1,9 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionSpec;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionSpec;
 
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.lynse.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import org.junit.jupiter.api.Test;
 

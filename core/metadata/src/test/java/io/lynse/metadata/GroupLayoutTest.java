@@ -2,17 +2,16 @@ package io.lynse.metadata;
 
 import static io.lynse.metadata.HostRulesTest.after;
 import static io.lynse.metadata.HostRulesTest.topology;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,13 +10,13 @@ import io.lynse.metadata.Command.PlaceReplica;
 import io.lynse.metadata.Command.RegisterHost;
 import io.lynse.metadata.Command.RetireReplica;
 import io.lynse.metadata.MetadataRecord.HostChanged;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
 import io.lynse.metadata.wire.ImageWire;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

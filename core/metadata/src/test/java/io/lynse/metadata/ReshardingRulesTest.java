@@ -4,18 +4,17 @@ import static io.lynse.metadata.Resharding.Phase.COPYING;
 import static io.lynse.metadata.Resharding.Phase.SEALING;
 import static io.lynse.metadata.Resharding.Phase.SWITCHED;
 import static io.lynse.metadata.Resharding.Phase.UPLOADED;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,9 +1,9 @@
 package io.lynse.error;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.RowId;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lynse.wire;
 
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
 import io.lynse.wire.v1.ChangeAliases;
 
 /** Converts an {@link AliasChange} to and from protobuf. */

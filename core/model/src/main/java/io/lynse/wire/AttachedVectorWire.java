@@ -2,11 +2,11 @@ package io.lynse.wire;
 
 import com.google.protobuf.UnsafeByteOperations;
 
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.Vectors;
 import io.lynse.wire.v1.AttachedVectors;
 import io.lynse.wire.v1.Multivector;
 import io.lynse.wire.v1.SparseComponents;

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 
-import io.lynse.model.ByteRuns;
+import io.lynse.model.row.ByteRuns;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.CollectionSwitch;
-import io.lynse.model.PropertyChange;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.CollectionSwitch;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.wire.v1.ChangeProperties;
 import io.lynse.wire.v1.CollectionProperty;

@@ -1,9 +1,9 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.RowErasure;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.row.RowErasure;
 import io.lynse.wire.v1.AppliedErasure;
 import io.lynse.wire.v1.EraseRows;
 

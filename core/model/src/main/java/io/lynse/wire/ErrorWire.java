@@ -2,9 +2,9 @@ package io.lynse.wire;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.wire.v1.ErrorDetail;
 import io.lynse.wire.v1.KeyReused;
 

@@ -1,8 +1,8 @@
 package io.lynse.wire;
 
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
 import io.lynse.wire.v1.RecordedLogSettings;
 
 import java.time.Duration;

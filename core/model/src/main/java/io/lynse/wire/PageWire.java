@@ -1,14 +1,14 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.Rows;
 import io.lynse.wire.v1.PagePosition;
 import io.lynse.wire.v1.ReadPageRequest;
 import io.lynse.wire.v1.RowSet;

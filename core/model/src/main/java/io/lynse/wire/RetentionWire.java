@@ -2,8 +2,8 @@ package io.lynse.wire;
 
 import com.google.protobuf.ByteString;
 
-import io.lynse.model.BlockExpiry;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.StreamPattern;
 import io.lynse.wire.v1.ApplyRetention;
 import io.lynse.wire.v1.DropStream;
 

@@ -3,8 +3,8 @@ package io.lynse.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.lynse.model.RequestId;
 import io.lynse.model.blob.SavedObjectChange;
+import io.lynse.model.request.RequestId;
 import io.lynse.wire.v1.ChangeSavedObject;
 
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.lynse.wire;
 
 import io.grpc.Metadata;
 import io.grpc.protobuf.ProtoUtils;
-import io.lynse.model.SearchProfile;
-import io.lynse.model.UnindexedScans;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.request.UnindexedScans;
 import io.lynse.wire.v1.PlanReport;
 import io.lynse.wire.v1.ScanReport;
 

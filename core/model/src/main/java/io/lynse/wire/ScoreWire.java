@@ -2,15 +2,14 @@ package io.lynse.wire;
 
 import com.google.protobuf.ByteString;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Query;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
 import io.lynse.model.formula.Formula;
 import io.lynse.model.formula.FormulaSyntax;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.FormulaScorer;
 import io.lynse.model.score.Objective;
@@ -18,6 +17,7 @@ import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Query;
 import io.lynse.wire.v1.ScoreRowsRequest;
 import io.lynse.wire.v1.ScorerSpec;
 import io.lynse.wire.v1.ScorerVector;

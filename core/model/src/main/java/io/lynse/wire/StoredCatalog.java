@@ -1,7 +1,7 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.wire.v1.CatalogState;
 

@@ -1,7 +1,7 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.search.Query;
 import io.lynse.model.text.Language;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;

@@ -1,10 +1,10 @@
 package io.lynse.wire;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.wire.v1.ElementValue;
 import io.lynse.wire.v1.ReadFacetReply;
 import io.lynse.wire.v1.ReadFacetRequest;

@@ -1,13 +1,13 @@
 package io.lynse.wire;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.Ids;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.WholeRow;
 import io.lynse.wire.v1.IdScan;
 import io.lynse.wire.v1.ReadWholeRowsRequest;
 import io.lynse.wire.v1.WholeRowsReply;

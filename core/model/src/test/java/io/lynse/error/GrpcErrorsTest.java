@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.ErrorDetail;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 

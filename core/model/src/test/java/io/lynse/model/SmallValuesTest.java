@@ -7,6 +7,10 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.HybridClock;
+import io.lynse.model.row.OrderStamp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

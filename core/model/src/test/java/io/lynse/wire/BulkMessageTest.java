@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.lynse.model.ByteRuns;
+import io.lynse.model.row.ByteRuns;
 import io.lynse.wire.v1.RowsReply;
 import io.lynse.wire.v1.WriteRows;
 

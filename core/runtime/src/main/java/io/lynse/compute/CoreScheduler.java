@@ -2,7 +2,7 @@ package io.lynse.compute;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.jspecify.annotations.Nullable;
 

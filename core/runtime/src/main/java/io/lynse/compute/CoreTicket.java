@@ -1,6 +1,6 @@
 package io.lynse.compute;
 
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.task;
 
-import io.lynse.model.AlignedTime;
+import io.lynse.model.logs.AlignedTime;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,8 +7,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

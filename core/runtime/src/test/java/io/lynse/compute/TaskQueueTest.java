@@ -2,7 +2,7 @@ package io.lynse.compute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.lynse.storage;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetFormat;

@@ -1,9 +1,9 @@
 package io.lynse.streams;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.streams.commit.StreamDirectory;

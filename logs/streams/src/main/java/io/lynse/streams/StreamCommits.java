@@ -1,8 +1,8 @@
 package io.lynse.streams;
 
 import io.lynse.files.Shortage;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;

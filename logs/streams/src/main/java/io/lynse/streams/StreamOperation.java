@@ -2,10 +2,10 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.events.model.IdKind;
-import io.lynse.model.BlockExpiry;
-import io.lynse.model.CollectionId;
-import io.lynse.model.LogSettings;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.Operation;
 import io.lynse.streams.block.NamedBatch;

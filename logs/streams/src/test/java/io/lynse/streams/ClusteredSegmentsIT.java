@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryShard;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.query.api.LogQuery;

@@ -3,14 +3,13 @@ package io.lynse.streams;
 import static io.lynse.streams.LabeledEvent.NAMES;
 import static io.lynse.streams.LabeledEvent.VALUES;
 import static io.lynse.streams.LabeledEvent.pick;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.query.QueryBuilder;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;

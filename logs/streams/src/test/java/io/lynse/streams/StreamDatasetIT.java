@@ -1,13 +1,12 @@
 package io.lynse.streams;
 
 import static io.lynse.streams.TestStreams.waitUntil;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.IdKind;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.entry.ApplyResult;

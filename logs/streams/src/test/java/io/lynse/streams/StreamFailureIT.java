@@ -1,13 +1,12 @@
 package io.lynse.streams;
 
 import static io.lynse.streams.TestStreams.waitUntil;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;

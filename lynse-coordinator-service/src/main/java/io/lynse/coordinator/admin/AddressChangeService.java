@@ -16,8 +16,8 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -8,10 +8,10 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.Release;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.Release;
 
 import java.time.Duration;
 

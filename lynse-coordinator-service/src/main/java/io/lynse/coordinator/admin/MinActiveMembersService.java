@@ -9,7 +9,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.lynse.coordinator.app.controller.ForwardFilter;
 import io.lynse.coordinator.peer.Forwarder;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.ServletRoutes;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.qdrant.server.Deployment;
 import io.lynse.qdrant.server.LeaderServlet;
 import io.lynse.qdrant.server.QdrantPorts;

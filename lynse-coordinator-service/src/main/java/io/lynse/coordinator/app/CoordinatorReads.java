@@ -4,7 +4,7 @@ import io.lynse.config.settings.ReadSettings;
 import io.lynse.coordinator.formation.HostBootstrap;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.routing.ReadRouting;
-import io.lynse.model.ReadContext.From;
+import io.lynse.model.request.ReadContext.From;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;

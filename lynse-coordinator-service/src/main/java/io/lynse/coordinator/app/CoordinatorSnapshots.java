@@ -12,7 +12,7 @@ import io.lynse.http.snapshot.SnapshotFileServlet;
 import io.lynse.http.snapshot.SnapshotFiles;
 import io.lynse.http.snapshot.SnapshotPeers;
 import io.lynse.metadata.CoordinatorImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;

@@ -32,7 +32,7 @@ import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;

@@ -11,7 +11,7 @@ import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.ServiceApplication;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

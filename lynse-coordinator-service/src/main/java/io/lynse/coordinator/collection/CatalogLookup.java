@@ -5,10 +5,10 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.Optional;

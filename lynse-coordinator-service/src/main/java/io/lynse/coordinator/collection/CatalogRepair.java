@@ -1,9 +1,9 @@
 package io.lynse.coordinator.collection;
 
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.reshard.CollectionAccess;
 
 /**

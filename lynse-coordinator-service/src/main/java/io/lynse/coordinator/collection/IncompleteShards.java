@@ -5,9 +5,9 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
 

@@ -12,10 +12,10 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

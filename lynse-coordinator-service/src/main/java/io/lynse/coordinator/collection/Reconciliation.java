@@ -3,8 +3,8 @@ package io.lynse.coordinator.collection;
 import io.lynse.coordinator.collection.CatalogDiff.Comparison;
 import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -11,11 +11,11 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.RequestId;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.RequestId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.lynse.coordinator.collection;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.CollectionDefinition;
 import io.lynse.model.cluster.HostRole;
+import io.lynse.model.collection.CollectionDefinition;
 import io.lynse.model.index.IndexMode;
 
 import java.util.OptionalInt;

@@ -5,7 +5,7 @@ import io.lynse.config.file.JsonMistakes;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 import io.lynse.text.TextFile;
 
 import org.jspecify.annotations.Nullable;

@@ -16,7 +16,7 @@ import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.coordinator.write.RowChangeService;
 import io.lynse.coordinator.write.RowLimit;
 import io.lynse.coordinator.write.WriteService;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.ReadContext;
 
 /** Assembles the {@link Backend} of a coordinator. */
 public final class ClusterBackend {

@@ -5,10 +5,10 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.PageService;
 import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import org.jspecify.annotations.Nullable;
 

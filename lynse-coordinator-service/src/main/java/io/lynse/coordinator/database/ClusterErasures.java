@@ -10,11 +10,11 @@ import io.lynse.maintenance.erasure.ErasureTarget;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowErasure;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowErasure;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,16 +6,16 @@ import io.lynse.coordinator.search.PageService;
 import io.lynse.coordinator.shardclient.data.MessageMemory;
 import io.lynse.coordinator.write.AttachmentWriteService;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
-import io.lynse.model.WholeRow;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.WholeRow;
 
 import java.util.List;
 

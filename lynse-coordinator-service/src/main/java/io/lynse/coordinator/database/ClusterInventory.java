@@ -11,13 +11,13 @@ import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.http.inventory.IndexInventory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.index.IndexSummary;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import java.time.Duration;
 import java.util.ArrayList;

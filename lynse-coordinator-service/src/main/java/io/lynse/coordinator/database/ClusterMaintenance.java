@@ -8,13 +8,13 @@ import io.lynse.coordinator.search.ReadService;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,14 +5,14 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.ScoreService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
-import io.lynse.model.Vectors;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 /**
  * Resolves the collection name and searches through {@link SearchService}. Retries if the

@@ -4,10 +4,10 @@ import io.lynse.backend.TextOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.AttachmentSearchService;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.Hits;
 import io.lynse.model.text.Language;
 import io.lynse.model.text.TextQuery;
 

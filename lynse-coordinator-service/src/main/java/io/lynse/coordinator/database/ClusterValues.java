@@ -4,13 +4,13 @@ import io.lynse.backend.ValueOperations;
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.ValueService;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
 
 import org.jspecify.annotations.Nullable;
 

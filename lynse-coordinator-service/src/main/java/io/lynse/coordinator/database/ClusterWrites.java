@@ -8,16 +8,16 @@ import io.lynse.coordinator.write.RowLimit;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

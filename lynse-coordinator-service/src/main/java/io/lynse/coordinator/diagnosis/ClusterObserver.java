@@ -26,10 +26,10 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.RaftRole;
+import io.lynse.model.version.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.http.history.EventHistory;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;

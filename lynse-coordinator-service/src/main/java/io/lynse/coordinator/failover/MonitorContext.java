@@ -5,7 +5,7 @@ import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.model.HybridClock;
+import io.lynse.model.row.HybridClock;
 
 import java.time.Duration;
 

@@ -6,9 +6,9 @@ import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.failover;
 
 import io.lynse.coordinator.health.IdleDetector;
-import io.lynse.model.AlignedTime;
+import io.lynse.model.logs.AlignedTime;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,8 +12,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.time.Duration;
 import java.util.ArrayList;

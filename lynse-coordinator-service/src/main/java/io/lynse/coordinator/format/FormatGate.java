@@ -8,10 +8,10 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Release;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.Release;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

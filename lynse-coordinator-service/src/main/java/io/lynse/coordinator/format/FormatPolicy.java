@@ -2,8 +2,8 @@ package io.lynse.coordinator.format;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.Optional;
 import java.util.Set;

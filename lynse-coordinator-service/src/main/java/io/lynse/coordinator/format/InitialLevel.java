@@ -2,7 +2,7 @@ package io.lynse.coordinator.format;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import java.time.Duration;
 import java.util.function.IntSupplier;

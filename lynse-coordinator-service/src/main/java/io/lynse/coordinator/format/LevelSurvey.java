@@ -5,8 +5,8 @@ import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.time.Duration;
 import java.util.Collection;

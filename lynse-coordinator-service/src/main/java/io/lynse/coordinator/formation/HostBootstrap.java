@@ -15,7 +15,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.Retries;
 
 import org.jspecify.annotations.Nullable;

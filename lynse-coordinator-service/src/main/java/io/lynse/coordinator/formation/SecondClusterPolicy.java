@@ -3,7 +3,7 @@ package io.lynse.coordinator.formation;
 import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import java.util.Map;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.control.BatchedProbe;
 import io.lynse.coordinator.shardclient.control.GroupAssignment;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.coordinator.shardclient.control.ProbeOutcome.Contact;
 import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.coordinator.status.NodeState;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.HttpClients;
 import io.lynse.net.TcpProbe;
 import io.lynse.tls.Tls;

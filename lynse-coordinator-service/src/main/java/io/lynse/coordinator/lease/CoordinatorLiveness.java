@@ -5,7 +5,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

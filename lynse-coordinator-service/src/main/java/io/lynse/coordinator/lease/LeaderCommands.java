@@ -7,8 +7,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.security.SecureRandom;
 import java.util.List;

@@ -10,8 +10,8 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.lynse.coordinator.merge;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
+import io.lynse.model.row.Rows;
 
 import org.jspecify.annotations.Nullable;
 

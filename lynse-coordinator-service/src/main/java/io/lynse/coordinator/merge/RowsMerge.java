@@ -1,14 +1,14 @@
 package io.lynse.coordinator.merge;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
-import io.lynse.model.Rows;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
+import io.lynse.model.row.Vectors;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.merge;
 
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ConfigValue;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.List;
 

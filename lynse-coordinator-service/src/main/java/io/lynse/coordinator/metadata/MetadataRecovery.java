@@ -13,7 +13,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.Retries;
 
 import org.jspecify.annotations.Nullable;

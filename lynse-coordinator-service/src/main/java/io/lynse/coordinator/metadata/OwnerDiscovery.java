@@ -10,7 +10,7 @@ import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.Retries;
 
 import org.jspecify.annotations.Nullable;

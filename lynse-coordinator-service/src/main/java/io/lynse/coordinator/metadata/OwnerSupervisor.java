@@ -15,8 +15,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.NodeNames;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;

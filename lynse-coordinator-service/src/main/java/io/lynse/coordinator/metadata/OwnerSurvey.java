@@ -6,7 +6,7 @@ import io.lynse.coordinator.shardclient.control.OwnerClient;
 import io.lynse.coordinator.shardclient.control.OwnerState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

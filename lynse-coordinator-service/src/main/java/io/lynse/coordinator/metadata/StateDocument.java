@@ -11,17 +11,17 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.lynse.coordinator.peer;
 import io.lynse.coordinator.shardclient.transport.TlsFailure;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.HttpClients;
 
 import java.io.IOException;

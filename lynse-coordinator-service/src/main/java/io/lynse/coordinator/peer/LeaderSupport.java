@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;

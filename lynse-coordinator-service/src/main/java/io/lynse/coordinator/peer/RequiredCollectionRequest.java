@@ -2,9 +2,9 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.CollectionOptions;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.collection.CollectionOptions;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.version.FormatLevel;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

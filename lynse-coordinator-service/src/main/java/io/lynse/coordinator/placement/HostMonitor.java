@@ -20,12 +20,12 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.lynse.coordinator.placement.PlacementAction.Retire;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;

@@ -6,8 +6,8 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.Optional;
 

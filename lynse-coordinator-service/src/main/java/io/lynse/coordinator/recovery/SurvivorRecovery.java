@@ -11,8 +11,8 @@ import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -14,8 +14,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.ArrayList;

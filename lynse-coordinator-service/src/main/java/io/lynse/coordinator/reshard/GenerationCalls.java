@@ -1,14 +1,14 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.reshard;
 
 import io.lynse.metadata.Generation;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.List;
 

@@ -7,19 +7,19 @@ import io.lynse.coordinator.shardclient.data.GenerationClient;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,10 +16,10 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;

@@ -9,13 +9,13 @@ import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.copy.KeyContents;
 import io.lynse.model.copy.UsedIds;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ReshardWire;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.reshard;
 
-import io.lynse.model.RowId;
 import io.lynse.model.reshard.KeyHashes;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import io.lynse.coordinator.shardclient.data.EntryOutcome;
 import io.lynse.coordinator.shardclient.data.GenerationClient;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
-import io.lynse.model.Deadline;
-import io.lynse.model.RequestId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.RequestId;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.reshard;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import java.util.regex.Pattern;
 

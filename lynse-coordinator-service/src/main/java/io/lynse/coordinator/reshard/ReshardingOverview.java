@@ -9,8 +9,8 @@ import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

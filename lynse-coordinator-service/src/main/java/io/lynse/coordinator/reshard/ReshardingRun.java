@@ -3,14 +3,14 @@ package io.lynse.coordinator.reshard;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

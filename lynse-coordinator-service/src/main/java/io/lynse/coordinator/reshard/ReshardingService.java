@@ -18,10 +18,10 @@ import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.metadata.ReshardingRules;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import java.time.Duration;
 import java.util.List;

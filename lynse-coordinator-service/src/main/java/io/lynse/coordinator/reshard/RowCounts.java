@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.HashMap;

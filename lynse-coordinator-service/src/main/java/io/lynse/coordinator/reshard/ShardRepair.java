@@ -5,13 +5,13 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

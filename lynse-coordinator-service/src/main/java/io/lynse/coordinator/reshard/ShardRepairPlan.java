@@ -5,8 +5,8 @@ import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.reshard.CollectionAccess;
 
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.restore;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.LostObjects;

@@ -24,11 +24,11 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.layout.StoredManifest;
 
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@ import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.RestoredImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 
 import java.util.Comparator;

@@ -9,9 +9,9 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.metadata.RestoredImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
 

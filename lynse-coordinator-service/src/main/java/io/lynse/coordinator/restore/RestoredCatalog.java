@@ -11,11 +11,11 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.routing;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.routing;
 
-import io.lynse.model.CollectionName;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.bouncycastle.crypto.digests.Blake2bDigest;
 

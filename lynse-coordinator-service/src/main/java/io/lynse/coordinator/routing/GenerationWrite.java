@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.Optional;
 

@@ -10,9 +10,9 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import java.time.Duration;
 import java.util.ArrayList;

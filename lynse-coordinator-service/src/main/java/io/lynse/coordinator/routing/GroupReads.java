@@ -15,11 +15,11 @@ import io.lynse.error.ReasonCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.ReadContext;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 import io.lynse.coordinator.routing.ReadKind.Workload;
 import io.lynse.error.LynseError;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.lynse.coordinator.routing;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.Optional;

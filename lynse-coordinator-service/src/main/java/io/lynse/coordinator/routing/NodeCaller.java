@@ -12,9 +12,9 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 
 import java.time.Duration;
 import java.util.Optional;

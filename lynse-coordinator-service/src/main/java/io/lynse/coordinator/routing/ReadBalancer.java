@@ -7,10 +7,10 @@ import io.lynse.coordinator.routing.ReadKind.ApproximateSearch;
 import io.lynse.coordinator.routing.ReadKind.Workload;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ReadContext.From;
-import io.lynse.model.ReadContext.LastRead;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.request.ReadContext.From;
+import io.lynse.model.request.ReadContext.LastRead;
 
 import org.jspecify.annotations.Nullable;
 

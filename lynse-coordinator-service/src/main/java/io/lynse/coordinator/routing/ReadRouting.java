@@ -2,8 +2,8 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ReadContext.From;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.ReadContext.From;
 
 import org.jspecify.annotations.Nullable;
 

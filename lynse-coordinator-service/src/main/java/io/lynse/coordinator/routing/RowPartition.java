@@ -2,9 +2,9 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -10,20 +10,20 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.SparseWeighting;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,21 +4,21 @@ import io.lynse.compute.TimeSlice;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Hits;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

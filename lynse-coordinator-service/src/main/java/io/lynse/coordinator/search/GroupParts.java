@@ -2,11 +2,11 @@ package io.lynse.coordinator.search;
 
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -4,9 +4,9 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.QueryControl;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.ReadContext;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,17 +7,17 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.ReadContext;
-import io.lynse.model.WholeRow;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.WholeRow;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,14 +10,14 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
-import io.lynse.model.Vectors;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,14 +4,14 @@ import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.FacetCounter;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.FacetCounter;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.coordinator.shardclient.transport.Transport;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.jspecify.annotations.Nullable;
 

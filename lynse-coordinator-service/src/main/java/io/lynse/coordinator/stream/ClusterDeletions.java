@@ -4,10 +4,10 @@ import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
 

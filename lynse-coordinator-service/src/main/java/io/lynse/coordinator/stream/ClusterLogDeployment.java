@@ -22,10 +22,10 @@ import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.LogSettings;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;

@@ -9,12 +9,12 @@ import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.ReadContext;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.version.FormatLevel;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;

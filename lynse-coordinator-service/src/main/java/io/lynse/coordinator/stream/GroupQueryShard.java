@@ -5,10 +5,10 @@ import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.shardclient.ShardClient;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;

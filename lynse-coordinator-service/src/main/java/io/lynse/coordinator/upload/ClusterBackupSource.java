@@ -9,8 +9,8 @@ import io.lynse.error.LynseException;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ReshardingRules;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.layout.StoredImage;
 
 import java.time.Duration;

@@ -8,17 +8,17 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RequestDigest;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.AttachmentRules;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.CostlyFilter;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestDigest;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.write;
 
-import io.lynse.model.Ids;
+import io.lynse.model.row.Ids;
 
 /**
  * The integer ids of one collection that this coordinator may assign. Ids come from blocks that the

@@ -7,9 +7,9 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,12 +6,12 @@ import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RequestId;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

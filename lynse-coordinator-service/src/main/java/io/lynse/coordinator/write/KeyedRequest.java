@@ -1,10 +1,10 @@
 package io.lynse.coordinator.write;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RequestDigest;
-import io.lynse.model.RequestId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestDigest;
+import io.lynse.model.request.RequestId;
+import io.lynse.model.row.Ids;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.routing.RowPartition.Part;
-import io.lynse.model.RequestId;
+import io.lynse.model.request.RequestId;
 
 import java.util.function.Supplier;
 

@@ -5,14 +5,14 @@ import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.RequestDigest;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestDigest;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

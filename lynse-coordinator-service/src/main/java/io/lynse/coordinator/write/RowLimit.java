@@ -3,8 +3,8 @@ package io.lynse.coordinator.write;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,8 +2,8 @@ package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.write.PartOutcome.Status;
 import io.lynse.error.LynseError;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import java.util.ArrayList;
 import java.util.List;

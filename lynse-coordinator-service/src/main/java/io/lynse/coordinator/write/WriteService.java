@@ -13,16 +13,16 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
-import io.lynse.model.BatchRules;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.HybridClock;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.RequestDigest;
-import io.lynse.model.RequestId;
-import io.lynse.model.RowBatch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestDigest;
+import io.lynse.model.request.RequestId;
+import io.lynse.model.row.BatchRules;
+import io.lynse.model.row.HybridClock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
 
 import org.jspecify.annotations.Nullable;
 

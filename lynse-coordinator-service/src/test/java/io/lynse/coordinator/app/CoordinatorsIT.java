@@ -50,9 +50,9 @@ import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.HybridClock;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.HybridClock;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.net.TcpProbe;
 import io.lynse.tls.Tls;
 

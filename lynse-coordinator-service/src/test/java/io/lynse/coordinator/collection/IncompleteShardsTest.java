@@ -8,13 +8,13 @@ import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.ReshardImages;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

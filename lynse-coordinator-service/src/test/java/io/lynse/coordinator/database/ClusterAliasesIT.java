@@ -7,12 +7,12 @@ import io.lynse.coordinator.metadata.LaggingAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.Command;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionName;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -8,15 +8,15 @@ import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 

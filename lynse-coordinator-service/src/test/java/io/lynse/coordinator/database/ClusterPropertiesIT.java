@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.Command;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

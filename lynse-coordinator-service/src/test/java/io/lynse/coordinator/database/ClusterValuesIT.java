@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowId;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

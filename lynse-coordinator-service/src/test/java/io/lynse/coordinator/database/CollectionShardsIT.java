@@ -3,13 +3,13 @@ package io.lynse.coordinator.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Ids;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

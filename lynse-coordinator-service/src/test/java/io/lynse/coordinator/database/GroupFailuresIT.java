@@ -2,7 +2,6 @@ package io.lynse.coordinator.database;
 
 import static io.lynse.coordinator.database.FakeCluster.SG0;
 import static io.lynse.coordinator.database.FakeCluster.SG1;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -17,20 +16,20 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.filter.RowSelection;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 

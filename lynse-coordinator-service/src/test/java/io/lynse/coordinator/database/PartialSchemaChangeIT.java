@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseError;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,8 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.CollectionId;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.coordinator.reshard.ReshardImages;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

@@ -26,9 +26,9 @@ import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.row.HybridClock;
 import io.lynse.tls.Tls;
 
 import org.jspecify.annotations.Nullable;

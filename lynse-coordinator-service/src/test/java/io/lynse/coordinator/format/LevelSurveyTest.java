@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

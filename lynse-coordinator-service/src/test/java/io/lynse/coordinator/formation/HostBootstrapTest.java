@@ -1,7 +1,6 @@
 package io.lynse.coordinator.formation;
 
 import static io.lynse.coordinator.formation.FakeSeed.host;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +12,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

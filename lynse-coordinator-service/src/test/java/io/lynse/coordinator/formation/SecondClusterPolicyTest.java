@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

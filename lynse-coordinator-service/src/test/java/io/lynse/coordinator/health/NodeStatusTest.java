@@ -7,7 +7,6 @@ import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.files.MappingUsage;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
@@ -15,6 +14,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,10 +7,10 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.wire.v1.ComparedRows;
 import io.lynse.wire.v1.ProbeReply;
 

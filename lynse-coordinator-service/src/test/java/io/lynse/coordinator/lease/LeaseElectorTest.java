@@ -21,10 +21,10 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;

@@ -3,13 +3,13 @@ package io.lynse.coordinator.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
-import io.lynse.model.Rows;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

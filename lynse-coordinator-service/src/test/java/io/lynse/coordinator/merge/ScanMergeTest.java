@@ -2,11 +2,11 @@ package io.lynse.coordinator.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 
 import org.junit.jupiter.api.Test;
 

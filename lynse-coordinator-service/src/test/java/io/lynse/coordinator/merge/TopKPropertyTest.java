@@ -2,12 +2,12 @@ package io.lynse.coordinator.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.List;

@@ -14,14 +14,14 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.wire.CommandWire;
 import io.lynse.metadata.wire.ImageWire;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.row.ElementType;
 import io.lynse.wire.v1.MetadataImage;
 
 import org.junit.jupiter.api.Test;

@@ -6,9 +6,9 @@ import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 

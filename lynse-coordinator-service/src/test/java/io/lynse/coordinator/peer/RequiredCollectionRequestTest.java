@@ -1,9 +1,8 @@
 package io.lynse.coordinator.peer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.error.LynseError;
@@ -16,13 +15,13 @@ import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

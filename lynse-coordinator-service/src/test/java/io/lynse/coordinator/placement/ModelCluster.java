@@ -9,11 +9,11 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.Arrays;
 import java.util.HashMap;

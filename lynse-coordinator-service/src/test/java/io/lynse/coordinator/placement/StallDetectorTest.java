@@ -7,13 +7,13 @@ import io.lynse.coordinator.shardclient.control.NodeReport;
 import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.files.MappingUsage;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

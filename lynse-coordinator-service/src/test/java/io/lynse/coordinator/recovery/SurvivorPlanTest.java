@@ -10,7 +10,6 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
@@ -19,6 +18,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import static io.lynse.coordinator.reshard.Resource.CODE_INDEX_MEMORY;
 import static io.lynse.coordinator.reshard.Resource.DISK;
 import static io.lynse.coordinator.reshard.Resource.GRAPH_HEAP;
 import static io.lynse.coordinator.reshard.Resource.GRAPH_MEMORY;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.CapacityPolicy.Demand;
@@ -14,10 +13,10 @@ import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,14 +10,14 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.List;
 import java.util.Objects;

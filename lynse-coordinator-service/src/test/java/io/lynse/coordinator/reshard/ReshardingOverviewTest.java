@@ -10,8 +10,8 @@ import io.lynse.coordinator.reshard.ReshardingRun.Stage;
 import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionPart;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionPart;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

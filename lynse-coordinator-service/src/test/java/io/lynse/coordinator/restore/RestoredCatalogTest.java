@@ -9,18 +9,18 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

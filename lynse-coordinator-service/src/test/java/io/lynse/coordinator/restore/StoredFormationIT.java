@@ -9,7 +9,7 @@ import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;

@@ -2,9 +2,9 @@ package io.lynse.coordinator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionName;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

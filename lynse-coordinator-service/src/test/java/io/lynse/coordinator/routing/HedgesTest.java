@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.routing.ReadKind.Workload;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -7,13 +7,13 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ReadContext.Consistency;
-import io.lynse.model.ReadContext.From;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.request.ReadContext.Consistency;
+import io.lynse.model.request.ReadContext.From;
 
 import org.junit.jupiter.api.Test;
 

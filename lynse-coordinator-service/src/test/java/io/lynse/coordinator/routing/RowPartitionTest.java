@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,22 +3,22 @@ package io.lynse.coordinator.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WholeRow;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Hits;
 
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

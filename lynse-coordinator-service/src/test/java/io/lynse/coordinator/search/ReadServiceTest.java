@@ -3,9 +3,9 @@ package io.lynse.coordinator.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.routing.RowPartition.Part;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.IndexMode;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErrorWire;

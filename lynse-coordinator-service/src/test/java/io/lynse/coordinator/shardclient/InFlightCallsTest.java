@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.data.GroupFence;
 import io.lynse.coordinator.shardclient.transport.Transport;
-import io.lynse.model.QueryControl;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 

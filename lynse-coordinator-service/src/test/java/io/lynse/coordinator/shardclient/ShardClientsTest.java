@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.shardclient.control.ProbeOutcome;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 

@@ -9,11 +9,11 @@ import io.lynse.coordinator.shardclient.HostedClusters;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 

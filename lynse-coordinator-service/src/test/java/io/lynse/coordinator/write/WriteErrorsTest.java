@@ -5,10 +5,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.error.LynseError;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.change.CostlyFilter;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.lynse.node.app;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.host.HostException;
 import io.lynse.shard.host.ReplicaHost;
 import io.lynse.task.PeriodicTask;

@@ -2,7 +2,7 @@ package io.lynse.shard.app;
 
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 

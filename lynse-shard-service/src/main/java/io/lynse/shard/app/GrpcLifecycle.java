@@ -2,8 +2,8 @@ package io.lynse.shard.app;
 
 import io.lynse.config.settings.GrpcSettings;
 import io.lynse.http.app.RequestBudgets;
-import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.GrpcPort;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.member.MemberResources;

@@ -15,7 +15,7 @@ import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
-import io.lynse.model.CollectionProperties;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.shard.database.StandaloneLogBackend;
 import io.lynse.shard.database.StandaloneLogDeployment;
 import io.lynse.shard.database.StandaloneSavedObjects;

@@ -5,8 +5,8 @@ import io.lynse.backend.status.UpgradeStatus;
 import io.lynse.engine.Engine;
 import io.lynse.http.history.ClusterEvent;
 import io.lynse.http.history.EventHistory;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.shard.membership.NodeMembership;
 
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.files.FileTrees;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
-import io.lynse.model.CollectionStats;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.objectstore.backup.BackupCatalog;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.layout.DeploymentKind;

@@ -1,7 +1,7 @@
 package io.lynse.shard.backup;
 
 import io.lynse.maintenance.backup.BackupSource;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.upload.CheckpointUploader;
 

@@ -2,9 +2,9 @@ package io.lynse.shard.database;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.row.ElementType;
 
 import java.util.List;
 

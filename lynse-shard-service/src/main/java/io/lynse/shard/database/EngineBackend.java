@@ -2,7 +2,7 @@ package io.lynse.shard.database;
 
 import io.lynse.backend.Backend;
 import io.lynse.engine.Engine;
-import io.lynse.model.HybridClock;
+import io.lynse.model.row.HybridClock;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 

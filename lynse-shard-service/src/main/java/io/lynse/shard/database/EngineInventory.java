@@ -6,12 +6,12 @@ import io.lynse.error.LynseException;
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.http.inventory.IndexInventory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.index.IndexSummary;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.layout.BucketLayout;
 
 import java.util.ArrayList;

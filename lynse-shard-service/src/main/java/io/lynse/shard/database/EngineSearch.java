@@ -3,14 +3,14 @@ package io.lynse.shard.database;
 import io.lynse.backend.SearchOperations;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
-import io.lynse.model.Vectors;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.shard.membership.NodeMembership;
 
 /** Searches the collections of this node. */

@@ -4,8 +4,8 @@ import com.google.protobuf.MessageLite;
 
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.RequestId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.RequestId;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.EntryWriter;
 import io.lynse.storage.entry.ApplyResult;

@@ -2,11 +2,11 @@ package io.lynse.shard.database;
 
 import io.lynse.engine.Engine;
 import io.lynse.maintenance.erasure.ErasureTarget;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowErasure;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowErasure;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;

@@ -3,7 +3,7 @@ package io.lynse.shard.entry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.storage.entry.ApplyResult;
 
 import java.util.concurrent.CompletableFuture;

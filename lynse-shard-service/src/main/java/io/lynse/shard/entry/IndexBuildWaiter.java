@@ -3,7 +3,7 @@ package io.lynse.shard.entry;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

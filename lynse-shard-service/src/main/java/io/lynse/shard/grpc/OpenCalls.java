@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.lynse.shard.host;
 
 import io.lynse.engine.EngineSettings;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostDisk;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.metrics.DiskUsage;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.disk.DiskSpace;

@@ -1,6 +1,6 @@
 package io.lynse.shard.host;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.ExponentialBackoff;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.lynse.shard.host;
 
 import io.lynse.engine.Engine;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
 import io.lynse.shard.member.MemberResources;
 import io.lynse.shard.member.MemberRuntime;

@@ -3,7 +3,7 @@ package io.lynse.shard.member;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineResources;
 import io.lynse.engine.EngineSettings;
-import io.lynse.model.HybridClock;
+import io.lynse.model.row.HybridClock;
 import io.lynse.qdrant.collection.QdrantIndexDecoder;
 import io.lynse.shard.grpc.MemberClients;
 import io.lynse.shard.stream.StreamServices;

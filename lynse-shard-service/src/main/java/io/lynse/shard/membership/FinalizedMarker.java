@@ -1,6 +1,6 @@
 package io.lynse.shard.membership;
 
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.storage.directory.AtomicFile;
 
 import java.nio.file.Files;

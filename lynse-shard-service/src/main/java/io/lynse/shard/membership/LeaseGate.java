@@ -5,8 +5,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

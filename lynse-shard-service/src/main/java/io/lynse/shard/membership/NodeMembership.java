@@ -2,9 +2,9 @@ package io.lynse.shard.membership;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.request.ReadContext;
 import io.lynse.shard.membership.MembershipPolicy.Report;
 import io.lynse.shard.membership.PersistentState.Assignment;
 
@@ -129,7 +129,7 @@ public final class NodeMembership {
         restoreProgress = progress;
     }
 
-    /** Records that the cluster's metadata has {@link io.lynse.model.FormatLevel#PACKS}. */
+    /** Records that the cluster's metadata has {@link io.lynse.model.version.FormatLevel#PACKS}. */
     public void confirmPackSupport() {
         clusterSupportsPacks = true;
     }

@@ -3,7 +3,7 @@ package io.lynse.shard.metadata;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.v1.Owner;
 import io.lynse.wire.v1.OwnerReport;
 

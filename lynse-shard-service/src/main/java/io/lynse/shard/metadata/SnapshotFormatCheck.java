@@ -2,8 +2,8 @@ package io.lynse.shard.metadata;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.lynse.model.FormatLevel;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.v1.OwnerSnapshot;
 

@@ -2,9 +2,9 @@ package io.lynse.shard.metrics;
 
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionStats;
 import io.lynse.model.cluster.Role;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.stream.ReplicaStreams;

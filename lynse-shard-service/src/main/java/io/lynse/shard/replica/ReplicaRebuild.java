@@ -1,6 +1,6 @@
 package io.lynse.shard.replica;
 
-import io.lynse.model.HybridClock;
+import io.lynse.model.row.HybridClock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.MemberCore.NeededSnapshot;
 import io.lynse.shard.transfer.CatchUp;

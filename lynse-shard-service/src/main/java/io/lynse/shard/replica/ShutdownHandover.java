@@ -1,6 +1,6 @@
 package io.lynse.shard.replica;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.Retries;
 
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.lynse.shard.restore;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;

@@ -2,10 +2,10 @@ package io.lynse.shard.restore;
 
 import io.lynse.backend.status.RestoreSummary;
 import io.lynse.config.settings.RestoreSettings;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.row.HybridClock;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.DeploymentKind;

@@ -3,7 +3,7 @@ package io.lynse.shard.stream;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.warmup.IdleCpuDetector;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.execution.ShardQueryExecutor;

@@ -1,6 +1,6 @@
 package io.lynse.shard.transfer;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.transfer.SnapshotContents;
 import io.lynse.storage.transfer.SnapshotReceiver;

@@ -2,9 +2,9 @@ package io.lynse.shard.upload;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;

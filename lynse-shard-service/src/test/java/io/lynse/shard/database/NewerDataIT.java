@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.SnapshotFormatCheck;

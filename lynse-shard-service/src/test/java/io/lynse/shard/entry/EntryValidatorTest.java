@@ -14,13 +14,13 @@ import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
-import io.lynse.model.RequestId;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.request.RequestId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ClaimKey;
@@ -331,7 +331,7 @@ class EntryValidatorTest {
                 new Vectors(
                         1,
                         1_100_000,
-                        io.lynse.model.ElementType.FLOAT32,
+                        io.lynse.model.row.ElementType.FLOAT32,
                         ByteBuffer.allocate(4_400_000));
         var batch = new RowBatch(WriteKind.ADD, vectors, Ids.of(1), FieldBlock.NONE, new int[] {0});
         try (var memory = new RequestMemory(MemoryBudget.unlimited(), MemoryBudget.unlimited())) {

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredBackup;

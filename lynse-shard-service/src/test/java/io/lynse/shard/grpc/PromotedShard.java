@@ -2,7 +2,6 @@ package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.RunningShard.join;
 import static io.lynse.shard.grpc.RunningShard.readFence;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,14 +12,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.BatchSearchReply;
 import io.lynse.wire.v1.BatchSearchRequest;

@@ -2,16 +2,15 @@ package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.RunningShard.fence;
 import static io.lynse.shard.grpc.RunningShard.view;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.lynse.error.LynseError;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.v1.CheckpointRequest;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.request.Deadline;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.wire.ChangeWire;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.ProposeReply;
 

@@ -9,9 +9,9 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.wire.ChangeWire;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 

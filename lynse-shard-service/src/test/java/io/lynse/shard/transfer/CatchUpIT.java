@@ -8,7 +8,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Rows;
+import io.lynse.model.row.Rows;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
 import io.lynse.storage.transfer.SnapshotContents;
 import io.lynse.storage.transfer.SnapshotLease;

@@ -2,7 +2,7 @@ package io.lynse.aot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

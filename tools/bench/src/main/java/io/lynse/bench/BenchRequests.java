@@ -1,12 +1,12 @@
 package io.lynse.bench;
 
-import io.lynse.model.HybridClock;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.HybridClock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;

@@ -1,8 +1,8 @@
 package io.lynse.bench;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

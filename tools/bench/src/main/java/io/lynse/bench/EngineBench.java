@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import io.lynse.bench.baseline.StockFlat;
 import io.lynse.files.FileTrees;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

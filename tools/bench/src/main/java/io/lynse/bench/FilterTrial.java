@@ -1,13 +1,13 @@
 package io.lynse.bench;
 
 import io.lynse.engine.Engine;
-import io.lynse.model.Condition;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.RowSelection;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.FilterTerm.Comparison;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import java.util.List;
 import java.util.Map;

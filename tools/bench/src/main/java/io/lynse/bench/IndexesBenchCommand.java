@@ -2,9 +2,9 @@ package io.lynse.bench;
 
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.files.FileTrees;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;

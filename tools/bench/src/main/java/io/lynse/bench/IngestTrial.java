@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import io.lynse.bench.StageCpu.Stage;
 import io.lynse.files.FileTrees;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 import io.lynse.shard.entry.EncodedEntry;
 
 import java.lang.management.ManagementFactory;

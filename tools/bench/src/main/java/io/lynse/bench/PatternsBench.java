@@ -1,7 +1,7 @@
 package io.lynse.bench;
 
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.pattern.LineMask;
 import io.lynse.query.pattern.PatternMiner;

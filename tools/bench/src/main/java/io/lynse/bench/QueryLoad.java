@@ -1,9 +1,9 @@
 package io.lynse.bench;
 
 import io.lynse.engine.Engine;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import java.util.List;
 import java.util.concurrent.ExecutionException;

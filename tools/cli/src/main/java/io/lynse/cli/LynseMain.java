@@ -20,7 +20,7 @@ import io.lynse.cli.transfer.ExportCommand;
 import io.lynse.cli.transfer.ImportCommand;
 import io.lynse.cli.vectors.CollectionsCommand;
 import io.lynse.cli.vectors.SearchCommand;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.lynse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,8 +10,8 @@ import io.lynse.engine.derived.codes.CodeIndexer;
 import io.lynse.engine.derived.codes.IndexedVectors;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.view.ReadView;
-import io.lynse.model.CollectionId;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.lynse.engine;
 
 import io.lynse.engine.resources.BudgetUsage;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.Store;
 import io.lynse.storage.disk.DiskGuard;

@@ -17,7 +17,7 @@ import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.files.MappingBudget;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.IndexDeclaration;
+import io.lynse.model.index.IndexDeclaration;
 import io.lynse.storage.disk.DiskBudget;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;

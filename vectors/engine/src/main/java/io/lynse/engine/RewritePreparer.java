@@ -6,11 +6,11 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.RowFinder;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
 import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

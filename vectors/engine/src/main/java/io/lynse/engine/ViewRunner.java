@@ -14,11 +14,11 @@ import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
 import io.lynse.model.blob.SavedObjectChange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;

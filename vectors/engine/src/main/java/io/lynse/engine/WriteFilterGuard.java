@@ -6,11 +6,11 @@ import io.lynse.engine.filter.FilterTrial;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.QueryControl;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.row.Ids;
 import io.lynse.storage.entry.ApplyResult;
 
 import java.time.Duration;

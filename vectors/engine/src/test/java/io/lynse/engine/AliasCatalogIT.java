@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.Ids;
 import io.lynse.wire.AliasWire;
 import io.lynse.wire.v1.EntryType;
 

@@ -3,21 +3,21 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;

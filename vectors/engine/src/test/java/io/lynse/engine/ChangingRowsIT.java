@@ -13,13 +13,13 @@ import io.lynse.engine.inverted.sparse.SparseSearcher;
 import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.ReadView;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.Fields;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.crash.ChildJvm;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

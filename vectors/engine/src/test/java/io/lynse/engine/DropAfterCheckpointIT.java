@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Ids;
-import io.lynse.model.RowSelection;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.row.Ids;
 import io.lynse.storage.checkpoint.PinnedCheckpoint;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.wire.v1.CreateCollection;

@@ -2,9 +2,9 @@ package io.lynse.engine;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

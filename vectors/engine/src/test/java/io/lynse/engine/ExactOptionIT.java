@@ -2,15 +2,14 @@ package io.lynse.engine;
 
 import static io.lynse.engine.HnswFixture.DIMENSION;
 import static io.lynse.engine.HnswFixture.K;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;

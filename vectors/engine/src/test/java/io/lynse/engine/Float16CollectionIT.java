@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
-import io.lynse.model.Vectors;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Rows;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,17 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.search.FilterCodeCache;
 import io.lynse.engine.vector.Distances;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.model.CollectionId;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.v1.DropCollection;

@@ -2,15 +2,14 @@ package io.lynse.engine;
 
 import static io.lynse.engine.HnswFixture.K;
 import static io.lynse.engine.HnswFixture.ROWS;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;

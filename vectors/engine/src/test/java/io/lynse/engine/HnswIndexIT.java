@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.SegmentInfos;

@@ -7,10 +7,10 @@ import io.lynse.engine.vector.graph.Links;
 import io.lynse.engine.vector.graph.scoring.GraphCodes;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.memory.MemoryPlan;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

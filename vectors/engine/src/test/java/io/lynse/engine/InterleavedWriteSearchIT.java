@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushPhase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WriteKind;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

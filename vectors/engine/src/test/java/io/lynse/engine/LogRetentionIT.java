@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.MessageLite;
 
 import io.lynse.engine.flush.FlushObserver;
-import io.lynse.model.CollectionId;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 import io.lynse.storage.checkpoint.PinnedCheckpoint;
 import io.lynse.storage.disk.DiskLevel;
 import io.lynse.storage.disk.DiskSpace;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.vector.graph.HardData;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.wire.v1.IndexParameters;
 

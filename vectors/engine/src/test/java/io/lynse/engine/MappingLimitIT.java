@@ -2,15 +2,14 @@ package io.lynse.engine;
 
 import static io.lynse.engine.IndexedWorkload.BATCH_ROWS;
 import static io.lynse.engine.IndexedWorkload.KEYS;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.files.MappingBudget;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,12 +2,12 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Hits;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
-import io.lynse.model.Rows;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import java.util.Comparator;
 import java.util.List;

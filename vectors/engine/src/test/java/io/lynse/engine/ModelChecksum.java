@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.storage.dataset.StateChecksum;

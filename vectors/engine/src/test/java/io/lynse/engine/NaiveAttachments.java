@@ -7,13 +7,13 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 import io.lynse.storage.dataset.RowChecksum;
 
 import org.apache.lucene.util.BytesRef;

@@ -1,10 +1,10 @@
 package io.lynse.engine;
 
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,5 @@
 package io.lynse.engine;
 
-import io.lynse.model.Condition;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.ChangeStep;
@@ -17,6 +10,13 @@ import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.lynse.engine;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

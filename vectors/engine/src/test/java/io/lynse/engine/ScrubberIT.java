@@ -3,8 +3,8 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.Ids;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

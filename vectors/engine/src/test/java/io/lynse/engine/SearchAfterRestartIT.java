@@ -3,10 +3,10 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.collection.Collection;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

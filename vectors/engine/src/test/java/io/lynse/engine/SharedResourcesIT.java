@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.search.QuantizationSettings;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Query;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.directory.DirectoryLayout;
 

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.vector.hnsw.IndexState;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
+import io.lynse.model.search.Query;
 import io.lynse.storage.log.LogSettings;
 
 import org.junit.jupiter.api.AfterEach;

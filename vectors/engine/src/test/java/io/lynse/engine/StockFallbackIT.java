@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.vector.kernels.FlatScanner;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.Vectors;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,7 +2,7 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.EntryType;

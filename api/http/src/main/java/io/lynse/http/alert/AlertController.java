@@ -18,7 +18,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

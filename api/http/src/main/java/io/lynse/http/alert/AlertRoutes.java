@@ -8,7 +8,7 @@ import io.lynse.config.settings.AlertSettings;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.running.QueryRegistry;
 import io.lynse.maintenance.retention.LogSettingsService;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.execution.DistributedQueries;
 import io.micrometer.core.instrument.MeterRegistry;
 

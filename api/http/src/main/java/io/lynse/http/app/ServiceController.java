@@ -6,7 +6,7 @@ import io.lynse.http.console.ConsoleFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -2,7 +2,7 @@ package io.lynse.http.auth;
 
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.query.api.NamePatterns;
 
 import org.jspecify.annotations.Nullable;

@@ -15,11 +15,11 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.blob.BlobLimits;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

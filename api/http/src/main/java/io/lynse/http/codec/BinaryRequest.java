@@ -3,11 +3,11 @@ package io.lynse.http.codec;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.FieldFormatException;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,10 +2,10 @@ package io.lynse.http.codec;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Rows;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Rows;
+import io.lynse.model.search.Hits;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.lynse.http.codec;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Ids;
-import io.lynse.model.Names;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.Names;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

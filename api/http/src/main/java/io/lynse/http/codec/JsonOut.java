@@ -1,10 +1,10 @@
 package io.lynse.http.codec;
 
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

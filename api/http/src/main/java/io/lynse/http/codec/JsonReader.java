@@ -3,10 +3,6 @@ package io.lynse.http.codec;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.change.FieldChange;
@@ -16,6 +12,10 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.FieldWriter;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

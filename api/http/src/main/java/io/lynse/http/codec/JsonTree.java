@@ -1,7 +1,7 @@
 package io.lynse.http.codec;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.http.codec;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import org.jspecify.annotations.Nullable;
 

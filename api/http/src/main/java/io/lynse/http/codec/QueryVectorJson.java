@@ -2,8 +2,8 @@ package io.lynse.http.codec;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.QueryVector;
 
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.lynse.http.codec;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

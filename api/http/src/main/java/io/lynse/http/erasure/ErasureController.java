@@ -10,8 +10,8 @@ import io.lynse.http.routetable.Trait;
 import io.lynse.maintenance.erasure.ErasureService;
 import io.lynse.maintenance.erasure.ErasureStatus;
 import io.lynse.maintenance.erasure.ErasureTarget;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

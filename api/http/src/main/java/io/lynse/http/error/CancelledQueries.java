@@ -2,7 +2,7 @@ package io.lynse.http.error;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 import io.lynse.query.api.QueryException;
 
 import jakarta.servlet.ServletRequest;

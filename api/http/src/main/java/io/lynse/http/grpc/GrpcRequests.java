@@ -5,7 +5,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.limit.ContentCoding;
 import io.lynse.http.limit.ParsePacer;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.GrpcWeb;
 
 import jakarta.servlet.http.HttpServletRequest;

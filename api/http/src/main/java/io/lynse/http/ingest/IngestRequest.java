@@ -23,9 +23,9 @@ import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.RetryKeys;
 import io.lynse.maintenance.retention.ActiveLogSettings;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.RequestDigest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.RequestDigest;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -7,7 +7,7 @@ import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.ListenerBatch;
 import io.lynse.ingest.RetryKeys;
 import io.lynse.maintenance.retention.ActiveLogSettings;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.http.HttpServletRequest;

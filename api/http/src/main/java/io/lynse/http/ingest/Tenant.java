@@ -2,7 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.http.error.LogErrors;
 import io.lynse.ingest.EventOrigin;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 import io.lynse.query.api.NamePatterns;
 
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,6 +1,6 @@
 package io.lynse.http.inventory;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.List;
 

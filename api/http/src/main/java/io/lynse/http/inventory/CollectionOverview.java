@@ -1,7 +1,7 @@
 package io.lynse.http.inventory;
 
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionPart;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.index.IndexMode;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.lynse.http.inventory;
 
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.index.IndexSummary;
+import io.lynse.model.request.Deadline;
 
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.lynse.http.limit;
 
 import io.lynse.http.codec.PlainTextRejection;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServletRequest;
 

@@ -7,7 +7,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.GrpcWeb;
 
 import jakarta.servlet.Filter;

@@ -3,7 +3,7 @@ package io.lynse.http.limit;
 import io.lynse.compute.TimeSlice;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.ServletRequest;
 

@@ -4,7 +4,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.OriginFilter;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.LogQueries;

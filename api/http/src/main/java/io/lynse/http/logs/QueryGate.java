@@ -6,7 +6,7 @@ import io.lynse.http.error.CancelledQueries;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.running.FairSlots;
 import io.lynse.http.running.RunningQuery;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryBudget;

@@ -2,7 +2,7 @@ package io.lynse.http.logs;
 
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.TailSession;
 
 import java.io.IOException;

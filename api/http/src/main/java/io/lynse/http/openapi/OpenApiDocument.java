@@ -3,7 +3,7 @@ package io.lynse.http.openapi;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RouteTable;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;

@@ -9,8 +9,8 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.maintenance.retention.StreamDrops;
-import io.lynse.model.Deadline;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServletRequest;
 

@@ -11,9 +11,9 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.maintenance.retention.DurationText;
 import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.maintenance.retention.RetentionStatus;
-import io.lynse.model.Deadline;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
+import io.lynse.model.request.Deadline;
 import io.lynse.text.Quantities;
 
 import org.jspecify.annotations.Nullable;

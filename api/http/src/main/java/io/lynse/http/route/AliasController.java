@@ -5,9 +5,9 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;

@@ -1,7 +1,7 @@
 package io.lynse.http.route;
 
-import static io.lynse.model.CollectionProperties.EXPIRE_AFTER;
-import static io.lynse.model.CollectionProperties.EXPIRE_FIELD;
+import static io.lynse.model.collection.CollectionProperties.EXPIRE_AFTER;
+import static io.lynse.model.collection.CollectionProperties.EXPIRE_FIELD;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.CatalogOperations.IntegerRouting;
@@ -19,18 +19,18 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionOptions;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ExpiryRule;
-import io.lynse.model.Names;
-import io.lynse.model.PropertyChange;
-import io.lynse.model.ReadContext;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionOptions;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.ExpiryRule;
+import io.lynse.model.collection.Names;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.page.RowScope;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 import io.lynse.model.text.Embedder;
 
 import jakarta.servlet.http.HttpServletRequest;

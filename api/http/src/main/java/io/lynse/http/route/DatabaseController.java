@@ -8,8 +8,8 @@ import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.Deadline;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServletRequest;
 

@@ -1,7 +1,7 @@
 package io.lynse.http.route;
 
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

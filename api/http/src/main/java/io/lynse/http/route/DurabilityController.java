@@ -7,8 +7,8 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

@@ -1,7 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.http.codec.JsonOut;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import jakarta.servlet.http.HttpServletResponse;
 

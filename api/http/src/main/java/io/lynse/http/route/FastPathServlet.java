@@ -8,7 +8,7 @@ import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.limit.BodyFilter;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;

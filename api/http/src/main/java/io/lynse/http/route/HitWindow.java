@@ -4,9 +4,9 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.search.Hits;
 
 import java.util.Arrays;
 import java.util.Objects;

@@ -10,9 +10,9 @@ import io.lynse.http.routetable.IdempotencyHeader;
 import io.lynse.http.running.QueryDetails;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.request.ReadContext;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

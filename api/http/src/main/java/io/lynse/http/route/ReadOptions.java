@@ -4,10 +4,10 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.running.PlanHeader;
 import io.lynse.http.running.RunningQuery;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ReadContext.Consistency;
-import io.lynse.model.ReadContext.From;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.request.ReadContext.Consistency;
+import io.lynse.model.request.ReadContext.From;
+import io.lynse.model.request.SearchProfile;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,8 +1,8 @@
 package io.lynse.http.route;
 
-import io.lynse.model.Condition;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

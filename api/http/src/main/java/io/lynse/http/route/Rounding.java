@@ -1,9 +1,9 @@
 package io.lynse.http.route;
 
 import io.lynse.backend.Backend;
-import io.lynse.model.Hits;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.search.Hits;
 
 import java.util.Objects;
 

@@ -5,8 +5,8 @@ import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.running.RunningQuery;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,11 +7,11 @@ import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Query;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

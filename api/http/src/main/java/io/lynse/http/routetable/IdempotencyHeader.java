@@ -2,7 +2,7 @@ package io.lynse.http.routetable;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.IdempotencyKey;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

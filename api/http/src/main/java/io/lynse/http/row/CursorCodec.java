@@ -2,9 +2,9 @@ package io.lynse.http.row;
 
 import io.lynse.error.LynseException;
 import io.lynse.http.route.RouteContext;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
 import io.lynse.model.page.RowCursor;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -13,13 +13,13 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.ReadContext;
-import io.lynse.model.RowId;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Rows;
 
 import jakarta.servlet.http.HttpServletResponse;
 

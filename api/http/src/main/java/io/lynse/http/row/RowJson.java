@@ -1,11 +1,11 @@
 package io.lynse.http.row;
 
 import io.lynse.http.codec.JsonOut;
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.Fields;
 import io.lynse.model.page.RowPage;
+import io.lynse.model.row.Rows;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.http.running;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.SearchProfile;
 
 import jakarta.servlet.http.HttpServletResponse;
 

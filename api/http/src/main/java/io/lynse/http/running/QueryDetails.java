@@ -1,8 +1,8 @@
 package io.lynse.http.running;
 
 import io.lynse.http.codec.JsonObject;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.query.command.CommandKind;
 
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyUsage;
 import io.lynse.http.auth.Revocation;
 import io.lynse.http.auth.UsageRegistry;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.QueryControl;
 import io.lynse.task.PeriodicTask;
 
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.lynse.http.running;
 import io.lynse.error.LynseError;
 import io.lynse.http.auth.Revocation;
 import io.lynse.http.error.CancelledQueries;
-import io.lynse.model.QueryControl;
-import io.lynse.model.ReadContext.From;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.ReadContext.From;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.http.running;
 
-import io.lynse.model.UnindexedScans;
+import io.lynse.model.request.UnindexedScans;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -15,7 +15,7 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.scope.ScopedLookupTables;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.query.lookup.LookupTables;
 

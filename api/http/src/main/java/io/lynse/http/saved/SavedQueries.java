@@ -8,7 +8,7 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrorCodes;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,7 +10,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.command.CommandKind;
 
 import jakarta.servlet.http.HttpServletRequest;

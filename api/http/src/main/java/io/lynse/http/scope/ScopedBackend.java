@@ -15,9 +15,9 @@ import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.RestoreMarker;
 
 import java.util.List;

@@ -6,9 +6,9 @@ import io.lynse.events.model.IngestReport;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.LabelRouting;
+import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
 import io.lynse.query.api.QueryShard;
 
 import java.util.HexFormat;

@@ -2,7 +2,7 @@ package io.lynse.http.scope;
 
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.query.lookup.LookupTables;
 

@@ -1,8 +1,8 @@
 package io.lynse.http.search;
 
-import io.lynse.model.Hits;
-import io.lynse.model.RowId;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.lynse.http.search;
 
 import io.lynse.http.search.Fusion.Fused;
 import io.lynse.http.search.Fusion.Ranking;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.util.LinkedHashMap;
 import java.util.List;

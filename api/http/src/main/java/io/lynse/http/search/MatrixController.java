@@ -11,12 +11,12 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.http.search.MatrixSearch.Space;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

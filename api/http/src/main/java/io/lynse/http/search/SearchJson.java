@@ -5,9 +5,9 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.route.HitWindow;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.RouteContext;
-import io.lynse.model.Condition;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.model.text.TextQuery;
 
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.lynse.http.search;
 
 import io.lynse.backend.Backend;
 import io.lynse.http.route.RouteContext;
-import io.lynse.model.CollectionName;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionName;
 
 import org.jspecify.annotations.Nullable;
 

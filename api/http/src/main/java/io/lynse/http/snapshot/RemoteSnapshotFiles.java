@@ -2,7 +2,7 @@ package io.lynse.http.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.SnapshotFile;
 import io.lynse.snapshots.SnapshotFileName;
 import io.lynse.snapshots.SnapshotFileStore;

@@ -2,7 +2,7 @@ package io.lynse.http.snapshot;
 
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.SnapshotFile;
 import io.lynse.snapshots.SnapshotFileName;
 

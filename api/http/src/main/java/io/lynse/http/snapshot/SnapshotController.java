@@ -9,7 +9,7 @@ import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.SnapshotLocation;
 import io.lynse.snapshots.SnapshotRoot;
 import io.lynse.snapshots.SnapshotService;

@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Checksums;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.SnapshotFile;
 import io.lynse.snapshots.SnapshotFileStore;
 

@@ -10,7 +10,7 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.LocalSnapshotFiles;
 import io.lynse.snapshots.SnapshotFileName;
 import io.lynse.snapshots.SnapshotFileStore;

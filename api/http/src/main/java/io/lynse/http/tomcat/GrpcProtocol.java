@@ -1,7 +1,7 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.ServletConnection;
 

@@ -4,7 +4,7 @@ import io.lynse.error.LynseException;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 
 import org.jspecify.annotations.Nullable;
 

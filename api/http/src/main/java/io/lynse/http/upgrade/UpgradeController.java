@@ -6,9 +6,9 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Release;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.Release;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

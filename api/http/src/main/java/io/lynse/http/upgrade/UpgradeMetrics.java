@@ -2,7 +2,7 @@ package io.lynse.http.upgrade;
 
 import io.lynse.backend.status.Upgrade;
 import io.lynse.backend.status.UpgradeStatus;
-import io.lynse.model.Release;
+import io.lynse.model.version.Release;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;

@@ -10,13 +10,13 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Ids;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;

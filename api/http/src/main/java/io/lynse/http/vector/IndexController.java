@@ -11,12 +11,12 @@ import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;

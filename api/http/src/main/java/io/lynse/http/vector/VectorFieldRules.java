@@ -3,8 +3,8 @@ package io.lynse.http.vector;
 import io.lynse.error.LynseException;
 import io.lynse.http.route.RequestValues;
 import io.lynse.http.route.RouteContext;
-import io.lynse.model.CollectionSpec;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.Metric;
 

@@ -3,7 +3,7 @@ package io.lynse.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

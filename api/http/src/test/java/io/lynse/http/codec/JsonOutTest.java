@@ -3,11 +3,11 @@ package io.lynse.http.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.junit.jupiter.api.Test;
 

@@ -11,8 +11,8 @@ import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.LogEvent;
 import io.lynse.http.TestServer;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.LabelRouting;
+import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;

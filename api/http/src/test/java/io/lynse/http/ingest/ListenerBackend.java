@@ -12,8 +12,8 @@ import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.ListenerBatch;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.micrometer.core.instrument.MeterRegistry;
 

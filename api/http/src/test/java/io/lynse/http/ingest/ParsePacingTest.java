@@ -17,7 +17,7 @@ import io.lynse.ingest.TextSlice;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 import jakarta.servlet.http.HttpServletRequest;

@@ -6,7 +6,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;

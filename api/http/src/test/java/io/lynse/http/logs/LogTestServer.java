@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.TestServer;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import tools.jackson.databind.JsonNode;

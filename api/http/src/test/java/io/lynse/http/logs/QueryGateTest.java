@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.running.TestQueries;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 

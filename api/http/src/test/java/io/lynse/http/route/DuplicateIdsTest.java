@@ -2,8 +2,8 @@ package io.lynse.http.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

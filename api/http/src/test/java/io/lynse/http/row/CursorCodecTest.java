@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
 import io.lynse.model.page.RowCursor;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.running.FairSlots.Admission;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.lynse.http.running;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.SearchProfile;
 import io.lynse.wire.ScanWire;
 
 import org.junit.jupiter.api.Test;

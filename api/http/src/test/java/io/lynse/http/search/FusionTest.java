@@ -3,9 +3,9 @@ package io.lynse.http.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Hits;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.http.search.Fusion.Fused;
 import io.lynse.http.search.Fusion.Ranking;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

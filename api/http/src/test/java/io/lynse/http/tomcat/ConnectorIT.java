@@ -1,7 +1,6 @@
 package io.lynse.http.tomcat;
 
 import static io.lynse.http.tomcat.RawConnection.get;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -10,7 +9,7 @@ import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.http.tomcat.RawConnection.Response;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Trait;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.qdrant.collection.Aliases;
 import io.lynse.qdrant.collection.CollectionChanges;
 import io.lynse.qdrant.collection.CollectionReads;

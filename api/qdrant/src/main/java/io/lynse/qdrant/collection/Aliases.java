@@ -2,8 +2,8 @@ package io.lynse.qdrant.collection;
 
 import io.lynse.backend.Backend;
 import io.lynse.http.route.RouteContext;
-import io.lynse.model.AliasAction;
-import io.lynse.model.AliasChange;
+import io.lynse.model.collection.AliasAction;
+import io.lynse.model.collection.AliasChange;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.AliasOperations;

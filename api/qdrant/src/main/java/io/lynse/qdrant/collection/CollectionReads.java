@@ -1,9 +1,9 @@
 package io.lynse.qdrant.collection;
 
 import io.lynse.backend.Backend;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Condition;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.RowScope;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Schema;

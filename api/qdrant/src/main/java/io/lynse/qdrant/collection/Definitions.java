@@ -1,13 +1,13 @@
 package io.lynse.qdrant.collection;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.CreateCollection;

@@ -1,13 +1,13 @@
 package io.lynse.qdrant.collection;
 
-import static io.lynse.model.CollectionProperties.EMBEDDING_MODEL;
+import static io.lynse.model.collection.CollectionProperties.EMBEDDING_MODEL;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 
 import io.lynse.backend.CatalogOperations;
 import io.lynse.embeddings.EmbeddingOptions;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Completed;
 import io.qdrant.client.grpc.Points.PointsOperationResponse;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.collection;
 
-import io.lynse.model.IndexDeclaration;
-import io.lynse.model.IndexDeclaration.Use;
+import io.lynse.model.index.IndexDeclaration;
+import io.lynse.model.index.IndexDeclaration.Use;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.filter.TextIndexes;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;

@@ -6,8 +6,8 @@ import com.google.protobuf.Parser;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.IndexProperties;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.index.IndexProperties;
 import io.lynse.qdrant.model.UnknownEnums;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;

@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 
 import io.lynse.backend.CatalogOperations;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.TenantFilterSetting;

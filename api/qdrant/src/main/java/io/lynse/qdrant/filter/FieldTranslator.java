@@ -2,9 +2,9 @@ package io.lynse.qdrant.filter;
 
 import com.google.protobuf.Timestamp;
 
-import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.TypedOperator;
 import io.lynse.model.filter.UuidSpellings;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;

@@ -1,6 +1,6 @@
 package io.lynse.qdrant.filter;
 
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 
 /**
  * Counts the parts of one filter during its translation. An oversized filter is refused before its

@@ -2,11 +2,11 @@ package io.lynse.qdrant.filter;
 
 import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
-import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.TypedOperator;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.filter.FieldTranslator.UuidMatch;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;

@@ -2,10 +2,10 @@ package io.lynse.qdrant.filter;
 
 import io.lynse.analysis.Analysis;
 import io.lynse.analysis.Analysis.Tokenizer;
-import io.lynse.model.Condition;
-import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.TypedOperator;
 import io.lynse.model.text.Language;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.TextIndexParams;

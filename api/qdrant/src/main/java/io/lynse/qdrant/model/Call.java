@@ -1,8 +1,8 @@
 package io.lynse.qdrant.model;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,6 +1,6 @@
 package io.lynse.qdrant.model;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.qdrant.client.grpc.Common.PointId;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.model;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 /** Creates errors with the HTTP status and the message prefix that Qdrant's clients expect. */
 public final class QdrantErrors {

@@ -1,6 +1,6 @@
 package io.lynse.qdrant.model;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.lynse.qdrant.model;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.qdrant.client.grpc.Points;
 
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.point;
 
-import io.lynse.model.FacetCounter;
-import io.lynse.model.ValueCount;
+import io.lynse.model.search.FacetCounter;
+import io.lynse.model.search.ValueCount;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.Schema;

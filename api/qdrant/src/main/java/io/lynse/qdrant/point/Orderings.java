@@ -1,7 +1,7 @@
 package io.lynse.qdrant.point;
 
-import io.lynse.model.ValueOrder;
 import io.lynse.model.field.Timestamp;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;

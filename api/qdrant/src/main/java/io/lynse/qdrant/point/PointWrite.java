@@ -1,10 +1,10 @@
 package io.lynse.qdrant.point;
 
-import io.lynse.model.Condition;
-import io.lynse.model.Ids;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.Ids;
 
 import org.jspecify.annotations.Nullable;
 

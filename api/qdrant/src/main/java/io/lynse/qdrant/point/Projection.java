@@ -2,11 +2,11 @@ package io.lynse.qdrant.point;
 
 import com.google.protobuf.Message;
 
-import io.lynse.model.Vectors;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.Fields;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WholeRow;
 import io.lynse.qdrant.model.JsonValues;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.Schema;

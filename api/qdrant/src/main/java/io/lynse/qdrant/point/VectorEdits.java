@@ -1,9 +1,9 @@
 package io.lynse.qdrant.point;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.point;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;

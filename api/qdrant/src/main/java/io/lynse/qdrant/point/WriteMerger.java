@@ -1,15 +1,15 @@
 package io.lynse.qdrant.point;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.change.ChangeStep;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import java.util.ArrayList;
 import java.util.HashMap;

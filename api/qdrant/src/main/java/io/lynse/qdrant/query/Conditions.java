@@ -1,7 +1,7 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.filter.FilterTranslator;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.VectorData;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.Condition;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.PathSyntax;
 import io.lynse.model.formula.FieldType;
 import io.lynse.model.formula.Formula;

@@ -1,7 +1,7 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.model.score.VectorScorer;
 
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common;

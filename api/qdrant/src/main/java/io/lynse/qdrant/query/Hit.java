@@ -1,7 +1,7 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

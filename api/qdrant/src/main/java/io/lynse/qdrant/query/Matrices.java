@@ -4,7 +4,7 @@ import io.lynse.backend.Backend;
 import io.lynse.http.search.DistanceMatrix;
 import io.lynse.http.search.MatrixSearch;
 import io.lynse.http.search.MatrixSearch.Space;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.model.Call;

@@ -2,14 +2,14 @@ package io.lynse.qdrant.query;
 
 import io.lynse.backend.Backend;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.search.Hits;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;

@@ -1,9 +1,9 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
-import io.lynse.model.WholeRow;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WholeRow;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.filter.FilterTranslator;

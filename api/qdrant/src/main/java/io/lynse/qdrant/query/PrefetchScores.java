@@ -1,8 +1,8 @@
 package io.lynse.qdrant.query;
 
 import io.lynse.compute.ComputePool;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.model.score.Candidates;
 
 import java.util.ArrayList;

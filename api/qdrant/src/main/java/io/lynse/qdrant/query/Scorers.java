@@ -1,10 +1,10 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.Vectors;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WholeRow;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.Similarity;

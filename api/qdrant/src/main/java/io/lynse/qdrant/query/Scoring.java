@@ -1,10 +1,10 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.OrderedId;
-import io.lynse.model.RowId;
-import io.lynse.model.ValueOrder;
 import io.lynse.model.formula.Formula;
+import io.lynse.model.row.RowId;
 import io.lynse.model.score.Objective;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 

@@ -1,6 +1,6 @@
 package io.lynse.qdrant.query;
 
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 
 import io.lynse.http.running.QueryDetails;
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
-import io.lynse.model.ReadContext.Consistency;
-import io.lynse.model.ReadContext.From;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.request.ReadContext.Consistency;
+import io.lynse.model.request.ReadContext.From;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Points.ReadConsistency;
 

@@ -1,6 +1,6 @@
 package io.lynse.qdrant.server;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.net.http.HttpResponse;
 import java.util.Optional;

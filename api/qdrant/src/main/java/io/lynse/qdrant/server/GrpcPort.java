@@ -17,7 +17,7 @@ import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.RouteTable;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.qdrant.api.Operation;
 
 import jakarta.servlet.http.HttpServletRequest;

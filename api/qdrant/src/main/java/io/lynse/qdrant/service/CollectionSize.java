@@ -2,8 +2,8 @@ package io.lynse.qdrant.service;
 
 import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.CollectionOverview;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import io.lynse.http.route.RouteContext;
 import io.lynse.http.snapshot.SnapshotDownload;
 import io.lynse.http.snapshot.SnapshotFiles;
 import io.lynse.http.tomcat.MultipartUpload;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.rest.RestEndpoint;

@@ -9,7 +9,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.snapshot.SnapshotDownload;
 import io.lynse.http.snapshot.SnapshotFiles;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;

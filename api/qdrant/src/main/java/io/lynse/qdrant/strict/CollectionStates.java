@@ -1,6 +1,6 @@
 package io.lynse.qdrant.strict;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
 
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.lynse.qdrant.strict;
 
 import io.lynse.backend.Backend;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionName;
-import io.lynse.model.ReadContext;
-import io.lynse.model.WholeRow;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.WholeRow;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;

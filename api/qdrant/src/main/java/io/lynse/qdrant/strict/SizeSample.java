@@ -1,6 +1,6 @@
 package io.lynse.qdrant.strict;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

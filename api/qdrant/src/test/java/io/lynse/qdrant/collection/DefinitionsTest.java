@@ -2,15 +2,14 @@ package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionDefinition;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionDefinition;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.version.FormatLevel;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
 

@@ -1,12 +1,11 @@
 package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.FormatLevel;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.version.FormatLevel;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.UpdateCollection;
 import io.qdrant.client.grpc.Collections.VectorParams;

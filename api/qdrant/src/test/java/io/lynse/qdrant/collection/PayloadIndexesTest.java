@@ -1,20 +1,19 @@
 package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.Backend;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.route.RouteContext;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionPart;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.ReadContext;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
+import io.lynse.model.row.ElementType;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.FakeBackend;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;

@@ -2,9 +2,9 @@ package io.lynse.qdrant.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.IndexDeclaration;
-import io.lynse.model.IndexDeclaration.Field;
-import io.lynse.model.IndexDeclaration.Use;
+import io.lynse.model.index.IndexDeclaration;
+import io.lynse.model.index.IndexDeclaration.Field;
+import io.lynse.model.index.IndexDeclaration.Use;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.TextFormat;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorSpace;
 import io.qdrant.client.grpc.Collections.PayloadIndexParams;

@@ -7,9 +7,9 @@ import io.lynse.compute.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.ReadContext;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

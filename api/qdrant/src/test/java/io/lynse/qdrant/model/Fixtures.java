@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;

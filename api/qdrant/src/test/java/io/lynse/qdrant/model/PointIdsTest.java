@@ -3,10 +3,9 @@ package io.lynse.qdrant.model;
 import static io.lynse.qdrant.model.Fixtures.SCHEMA;
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.qdrant.client.grpc.Common.PointId;
 
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.lynse.qdrant.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionName;
-import io.lynse.model.ValueCount;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.search.ValueCount;
 import io.lynse.qdrant.model.Schema;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;

@@ -3,10 +3,9 @@ package io.lynse.qdrant.point;
 import static io.lynse.qdrant.model.Fixtures.SCHEMA;
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.ValueOrder;
+import io.lynse.model.search.ValueOrder;
 import io.qdrant.client.grpc.Points.OrderBy;
 import io.qdrant.client.grpc.Points.OrderValue;
 

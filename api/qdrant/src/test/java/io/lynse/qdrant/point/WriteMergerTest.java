@@ -3,14 +3,14 @@ package io.lynse.qdrant.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.change.FieldChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,17 +3,16 @@ package io.lynse.qdrant.point;
 import static io.lynse.qdrant.model.Fixtures.SCHEMA;
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.RowId;
 import io.lynse.model.change.Presence;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.row.RowId;
 import io.qdrant.client.grpc.Points.PointsUpdateOperation;
 
 import org.junit.jupiter.api.AfterEach;

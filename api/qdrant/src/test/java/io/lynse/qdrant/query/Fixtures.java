@@ -3,8 +3,8 @@ package io.lynse.qdrant.query;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 import io.qdrant.client.grpc.Collections.Datatype;

@@ -3,17 +3,16 @@ package io.lynse.qdrant.query;
 import static io.lynse.qdrant.query.Fixtures.parse;
 import static io.lynse.qdrant.query.Fixtures.plane;
 import static io.lynse.qdrant.query.Fixtures.values;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.http.error.HttpRejection;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;

@@ -2,7 +2,7 @@ package io.lynse.qdrant.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.qdrant.strict.SizeSample.Totals;
 
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.ingest.BodyScanner;
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.IdempotencyKey;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.events.model.IngestReport;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.ingest.EventCollector.EventPlace;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.shippers.syslog;
 
 import io.lynse.config.settings.SyslogSettings;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.ConnectionLimits;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -1,6 +1,6 @@
 package io.lynse.shippers.syslog;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.ArrayList;

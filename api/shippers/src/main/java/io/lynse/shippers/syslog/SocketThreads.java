@@ -1,6 +1,6 @@
 package io.lynse.shippers.syslog;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,7 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.http.ingest.WriteGate;
 import io.lynse.ingest.ListenerBatch;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -8,7 +8,7 @@ import io.lynse.http.ingest.WriteGate;
 import io.lynse.ingest.EventOrigin;
 import io.lynse.ingest.ListenerBatch;
 import io.lynse.ingest.TextSlice;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

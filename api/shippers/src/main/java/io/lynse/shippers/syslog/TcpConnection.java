@@ -1,7 +1,7 @@
 package io.lynse.shippers.syslog;
 
 import io.lynse.compute.TimeSlice;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shippers.syslog.FrameSplitter.Input;
 
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.airlift.compress.v3.snappy.SnappyJavaCompressor;
 import io.lynse.error.LynseError;
 import io.lynse.http.ingest.IngestFixture;
-import io.lynse.model.LabelRouting;
+import io.lynse.model.logs.LabelRouting;
 import io.lynse.shippers.ShipperRoutes;
 
 import org.jspecify.annotations.Nullable;

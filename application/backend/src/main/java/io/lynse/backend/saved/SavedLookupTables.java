@@ -2,7 +2,7 @@ package io.lynse.backend.saved;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.query.lookup.LookupTables;
 

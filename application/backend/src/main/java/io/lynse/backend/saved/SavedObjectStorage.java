@@ -1,9 +1,9 @@
 package io.lynse.backend.saved;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.blob.SavedObjectChange;
+import io.lynse.model.request.Deadline;
 
 import java.nio.ByteBuffer;
 import java.util.List;

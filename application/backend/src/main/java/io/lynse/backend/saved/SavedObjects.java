@@ -3,10 +3,10 @@ package io.lynse.backend.saved;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
 import io.lynse.model.blob.BlobLimits;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.blob.SavedObjectChange;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

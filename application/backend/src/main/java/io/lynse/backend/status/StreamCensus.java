@@ -1,7 +1,7 @@
 package io.lynse.backend.status;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.source.StreamSummary;

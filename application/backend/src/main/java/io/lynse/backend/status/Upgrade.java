@@ -1,6 +1,6 @@
 package io.lynse.backend.status;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.lynse.backend.status;
 
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Release;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.Release;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.lynse.maintenance.backup;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.backup.BackupCatalog;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.backup.BackupVerifier;

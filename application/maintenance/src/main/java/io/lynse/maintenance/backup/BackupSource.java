@@ -1,6 +1,6 @@
 package io.lynse.maintenance.backup;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.layout.StoredImage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.lynse.maintenance.compaction;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ExpiryRule;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.ExpiryRule;
 
 import org.jspecify.annotations.Nullable;
 

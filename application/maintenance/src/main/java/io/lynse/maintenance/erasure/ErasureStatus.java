@@ -1,6 +1,6 @@
 package io.lynse.maintenance.erasure;
 
-import io.lynse.model.RowErasure;
+import io.lynse.model.row.RowErasure;
 import io.lynse.objectstore.backup.ErasureRemains;
 
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.lynse.maintenance.erasure;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowErasure;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowErasure;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.maintenance.retention;
 
 import io.lynse.config.settings.LogApiSettings;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import java.util.Objects;
 

@@ -2,7 +2,7 @@ package io.lynse.maintenance.retention;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.source.BlockSummary;

@@ -1,6 +1,6 @@
 package io.lynse.maintenance.retention;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 

@@ -1,8 +1,8 @@
 package io.lynse.maintenance.retention;
 
 import io.lynse.backend.status.RestoreSummary;
-import io.lynse.model.Deadline;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.lynse.maintenance.retention;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.lynse.model.LogSettings;
-import io.lynse.model.LogSettings.Origin;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.LogSettings.Origin;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
 
 import org.jspecify.annotations.Nullable;
 

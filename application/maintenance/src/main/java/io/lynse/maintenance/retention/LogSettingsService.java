@@ -6,11 +6,11 @@ import io.lynse.backend.status.RestoreSummary;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
 import io.lynse.model.cluster.CredentialStatus;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
+import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
 import io.lynse.task.TaskFailure;
 

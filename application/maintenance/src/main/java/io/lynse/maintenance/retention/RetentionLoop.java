@@ -2,7 +2,7 @@ package io.lynse.maintenance.retention;
 
 import io.lynse.backend.status.StreamSizes;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.source.StreamSummary;

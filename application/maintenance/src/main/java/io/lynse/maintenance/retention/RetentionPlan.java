@@ -1,8 +1,8 @@
 package io.lynse.maintenance.retention;
 
-import io.lynse.model.BlockExpiry;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
+import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
 import io.lynse.query.source.BlockSummary;
 
 import java.time.Duration;

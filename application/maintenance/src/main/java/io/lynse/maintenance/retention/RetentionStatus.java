@@ -3,8 +3,8 @@ package io.lynse.maintenance.retention;
 import io.lynse.backend.health.HealthProblem;
 import io.lynse.backend.health.HealthProblem.Level;
 import io.lynse.backend.health.HealthReport;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.lynse.maintenance.retention;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.BlockExpiry;
-import io.lynse.model.Deadline;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
+import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.source.BlockSummary;

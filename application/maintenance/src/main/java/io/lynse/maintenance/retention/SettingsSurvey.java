@@ -1,6 +1,6 @@
 package io.lynse.maintenance.retention;
 
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
 import io.lynse.maintenance.retention.ExpiryPreview.ExpiringEvents;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 
 import java.time.Duration;

@@ -7,11 +7,11 @@ import io.lynse.backend.MaintenanceOperations;
 import io.lynse.backend.ReadOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

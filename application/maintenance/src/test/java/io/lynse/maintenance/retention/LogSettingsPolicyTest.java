@@ -6,12 +6,10 @@ import static io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry.SETTLED
 import static io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry.UNCONFIRMED;
 import static io.lynse.maintenance.retention.Surveys.files;
 import static io.lynse.text.Quantities.duration;
-
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.util.Objects.requireNonNull;
-
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package io.lynse.maintenance.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.BlockExpiry;
-import io.lynse.model.LogSettings;
-import io.lynse.model.RetentionRule;
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.logs.RetentionRule;
+import io.lynse.model.logs.StreamPattern;
 import io.lynse.query.source.BlockSummary;
 
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,9 @@ package io.lynse.maintenance.retention;
 
 import static io.lynse.maintenance.retention.Surveys.clocks;
 import static io.lynse.maintenance.retention.Surveys.files;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

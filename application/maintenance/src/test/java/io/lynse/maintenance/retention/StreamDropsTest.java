@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
 
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.lynse.config.command;
 
 import io.lynse.config.SettingsException;
 import io.lynse.config.file.ConfigFile;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
 

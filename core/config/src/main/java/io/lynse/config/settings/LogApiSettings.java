@@ -6,7 +6,7 @@ import io.lynse.config.definition.Layout;
 import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;

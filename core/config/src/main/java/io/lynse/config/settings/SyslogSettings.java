@@ -6,7 +6,7 @@ import io.lynse.config.definition.Setting;
 import io.lynse.config.definition.SettingGroup;
 import io.lynse.config.definition.Syntax;
 import io.lynse.error.LynseException;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 import io.lynse.config.definition.Env;
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.LogFormat;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

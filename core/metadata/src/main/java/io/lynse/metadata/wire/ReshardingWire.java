@@ -3,7 +3,7 @@ package io.lynse.metadata.wire;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.wire.v1.MetadataResharding;
 
 /** Converts {@link Resharding} to and from protobuf. */

@@ -1,7 +1,7 @@
 package io.lynse.model.attachment;
 
-import io.lynse.model.Ids;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.Vectors;
 
 import java.util.List;
 

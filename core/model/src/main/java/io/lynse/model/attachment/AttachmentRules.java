@@ -2,8 +2,8 @@ package io.lynse.model.attachment;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.BatchRules;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.BatchRules;
+import io.lynse.model.row.ElementType;
 
 /**
  * Validates an attachment batch on its own, before it is checked against the stored rows. As with

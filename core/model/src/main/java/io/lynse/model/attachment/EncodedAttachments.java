@@ -1,8 +1,8 @@
 package io.lynse.model.attachment;
 
 import io.lynse.model.Checksums;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.model.attachment;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

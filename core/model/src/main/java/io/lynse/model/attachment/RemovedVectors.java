@@ -2,14 +2,14 @@ package io.lynse.model.attachment;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.IndexProperties;
-import io.lynse.model.PropertyChange;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexProperties;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.model.attachment;
 
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import java.util.Map;
 

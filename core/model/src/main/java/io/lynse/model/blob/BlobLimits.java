@@ -2,7 +2,7 @@ package io.lynse.model.blob;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.nio.charset.StandardCharsets;
 

@@ -2,7 +2,7 @@ package io.lynse.model.blob;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.lynse.model.change;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.Ids;
+import io.lynse.model.row.Ids;
 
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;

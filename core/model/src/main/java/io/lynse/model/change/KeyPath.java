@@ -2,7 +2,7 @@ package io.lynse.model.change;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lynse.model.change;
 
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

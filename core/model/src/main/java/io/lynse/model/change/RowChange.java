@@ -1,13 +1,13 @@
 package io.lynse.model.change;
 
-import io.lynse.model.ByteRuns;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Condition;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.ByteRuns;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

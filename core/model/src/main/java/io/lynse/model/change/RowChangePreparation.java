@@ -2,9 +2,9 @@ package io.lynse.model.change;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
 
 import java.util.HashMap;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.lynse.model.change;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.BatchRules;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.row.BatchRules;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import java.util.HashSet;
 import java.util.List;

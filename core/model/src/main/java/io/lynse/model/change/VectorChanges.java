@@ -1,10 +1,10 @@
 package io.lynse.model.change;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.MultivectorCodec;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

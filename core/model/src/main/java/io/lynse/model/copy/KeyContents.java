@@ -1,7 +1,7 @@
 package io.lynse.model.copy;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
 
 import java.nio.ByteBuffer;
 

@@ -1,6 +1,6 @@
 package io.lynse.model.copy;
 
-import io.lynse.model.CollectionStats;
+import io.lynse.model.collection.CollectionStats;
 
 import java.util.List;
 

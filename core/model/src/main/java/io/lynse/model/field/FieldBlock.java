@@ -1,7 +1,7 @@
 package io.lynse.model.field;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ByteRuns;
+import io.lynse.model.row.ByteRuns;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,7 @@
 package io.lynse.model.filter;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
-import io.lynse.model.TypedOperator;
+import io.lynse.model.row.RowId;
 
 import java.util.ArrayList;
 import java.util.Collection;

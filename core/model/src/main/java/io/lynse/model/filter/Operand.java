@@ -1,7 +1,7 @@
 package io.lynse.model.filter;
 
-import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

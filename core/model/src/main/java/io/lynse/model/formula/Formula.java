@@ -2,7 +2,7 @@ package io.lynse.model.formula;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.PathSyntax;
 
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.lynse.model.formula;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.PathSyntax;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.lynse.model.formula;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.PathSyntax;
 import io.lynse.model.formula.Term.Decay;
 import io.lynse.model.formula.Term.Unary;

@@ -1,9 +1,9 @@
 package io.lynse.model.formula;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.Timestamp;
+import io.lynse.model.filter.Condition;
 
 import org.jspecify.annotations.Nullable;
 

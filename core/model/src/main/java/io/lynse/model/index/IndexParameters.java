@@ -2,7 +2,7 @@ package io.lynse.model.index;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 

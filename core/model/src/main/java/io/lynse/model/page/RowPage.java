@@ -1,7 +1,7 @@
 package io.lynse.model.page;
 
-import io.lynse.model.Rows;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.row.Rows;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.model.page;
 
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.lynse.model.page;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

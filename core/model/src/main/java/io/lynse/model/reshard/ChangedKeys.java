@@ -1,6 +1,6 @@
 package io.lynse.model.reshard;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.util.List;
 

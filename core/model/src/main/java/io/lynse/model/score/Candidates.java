@@ -1,6 +1,6 @@
 package io.lynse.model.score;
 
-import io.lynse.model.Ids;
+import io.lynse.model.row.Ids;
 
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.lynse.model.score;
 
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.row.Vectors;
 
 /** A vector with which a {@link VectorScorer} compares rows. */
 public sealed interface QueryVector {

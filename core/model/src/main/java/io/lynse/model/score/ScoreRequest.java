@@ -1,7 +1,7 @@
 package io.lynse.model.score;
 
-import io.lynse.model.Condition;
-import io.lynse.model.Query;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.model.score;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 /**
  * Describes how a shard computes the score of one row. A higher score is always better. A score

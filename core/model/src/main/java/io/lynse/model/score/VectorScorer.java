@@ -2,12 +2,12 @@ package io.lynse.model.score;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Vectors;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WholeRow;
 
 import org.jspecify.annotations.Nullable;
 

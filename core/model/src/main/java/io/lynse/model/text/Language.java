@@ -2,7 +2,7 @@ package io.lynse.model.text;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionProperties;
+import io.lynse.model.collection.CollectionProperties;
 
 import java.util.Arrays;
 import java.util.Locale;

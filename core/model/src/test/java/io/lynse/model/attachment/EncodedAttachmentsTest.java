@@ -3,8 +3,8 @@ package io.lynse.model.attachment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import org.junit.jupiter.api.Test;
 

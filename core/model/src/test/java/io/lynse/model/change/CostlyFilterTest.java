@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ErrorWire;
 
 import org.junit.jupiter.api.Test;

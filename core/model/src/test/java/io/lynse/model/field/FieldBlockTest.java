@@ -3,7 +3,7 @@ package io.lynse.model.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.model.ByteRuns;
+import io.lynse.model.row.ByteRuns;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

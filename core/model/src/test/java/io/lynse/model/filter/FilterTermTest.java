@@ -4,14 +4,12 @@ import static io.lynse.model.filter.FilterTerm.all;
 import static io.lynse.model.filter.FilterTerm.any;
 import static io.lynse.model.filter.FilterTerm.not;
 import static io.lynse.model.filter.FilterTerm.verbatim;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.model.RowId;
-import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm.Comparison;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

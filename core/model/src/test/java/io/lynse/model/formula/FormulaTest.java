@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.PathSyntax;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.lynse.objectstore.claim;
 
 import io.lynse.files.PrivateFiles;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.claim.DirectoryClaim.Renewal;
 import io.lynse.objectstore.layout.BucketKey;
 import io.lynse.objectstore.layout.BucketLayout;

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.Checksums;
-import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;

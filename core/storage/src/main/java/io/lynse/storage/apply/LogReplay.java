@@ -1,7 +1,7 @@
 package io.lynse.storage.apply;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.DatasetFormat;

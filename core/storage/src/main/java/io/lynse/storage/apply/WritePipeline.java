@@ -2,10 +2,10 @@ package io.lynse.storage.apply;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dedup.CachedResult;
 import io.lynse.storage.disk.DiskGuard;

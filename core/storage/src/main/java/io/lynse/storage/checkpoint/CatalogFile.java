@@ -3,10 +3,10 @@ package io.lynse.storage.checkpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.model.Checksums;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ProductVersion;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.dataset.DatasetCatalog;

@@ -2,8 +2,8 @@ package io.lynse.storage.checkpoint;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.apply.ApplyThread;

@@ -1,7 +1,7 @@
 package io.lynse.storage.checkpoint;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.apply.CommitTracker;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.dataset.StoredCollection;

@@ -1,6 +1,6 @@
 package io.lynse.storage.checkpoint;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;

@@ -1,7 +1,7 @@
 package io.lynse.storage.combined;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.wire.v1.CatalogState;

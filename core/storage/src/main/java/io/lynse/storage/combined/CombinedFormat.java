@@ -1,7 +1,7 @@
 package io.lynse.storage.combined;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;

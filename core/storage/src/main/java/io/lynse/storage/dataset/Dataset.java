@@ -1,7 +1,7 @@
 package io.lynse.storage.dataset;
 
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 

@@ -1,8 +1,8 @@
 package io.lynse.storage.dataset;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.wire.v1.CatalogState;
 
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lynse.storage.dataset;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.lynse.storage.dataset;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;

@@ -1,6 +1,6 @@
 package io.lynse.storage.dataset;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.lynse.storage.dedup;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Ids;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.row.Ids;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.WriteId;

@@ -1,7 +1,7 @@
 package io.lynse.storage.dedup;
 
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dedup.CachedResult.Outcome;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.ErrorWire;

@@ -1,6 +1,6 @@
 package io.lynse.storage.directory;
 
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

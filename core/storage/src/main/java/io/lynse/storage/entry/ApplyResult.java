@@ -1,10 +1,10 @@
 package io.lynse.storage.entry;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Ids;
-import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.row.Ids;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.storage.entry;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.Ids;
 
 import org.jspecify.annotations.Nullable;
 

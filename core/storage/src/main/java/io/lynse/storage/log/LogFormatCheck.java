@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.storage.directory.StorageOpenException;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.lynse.storage.resource;
 
-import io.lynse.model.AlignedTime;
+import io.lynse.model.logs.AlignedTime;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

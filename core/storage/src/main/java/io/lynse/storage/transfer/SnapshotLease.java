@@ -2,8 +2,8 @@ package io.lynse.storage.transfer;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.checkpoint.CatalogFile;
 import io.lynse.storage.checkpoint.Checkpoints;
 import io.lynse.storage.checkpoint.RetainedCheckpoint;

@@ -1,9 +1,9 @@
 package io.lynse.storage.transfer;
 
 import io.lynse.files.FileTrees;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.checkpoint.CatalogFile;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.Ids;
 import io.lynse.storage.dedup.CachedResult.Rejected;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;

@@ -1,6 +1,6 @@
 package io.lynse.events.model;
 
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.wire.v1.EntryType;
 
 /**

@@ -1,7 +1,7 @@
 package io.lynse.events.model;
 
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.request.IdempotencyKey;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,9 +5,9 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.RequestDigest;
-import io.lynse.model.RequestId;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.request.RequestDigest;
+import io.lynse.model.request.RequestId;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;

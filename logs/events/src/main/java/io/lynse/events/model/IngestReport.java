@@ -2,7 +2,7 @@ package io.lynse.events.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.events.model.IngestPart.BatchId;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.IdempotencyKey;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.request.IdempotencyKey;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;

@@ -2,7 +2,7 @@ package io.lynse.events.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.IdempotencyKey;
+import io.lynse.model.request.IdempotencyKey;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

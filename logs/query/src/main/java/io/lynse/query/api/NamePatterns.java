@@ -1,6 +1,6 @@
 package io.lynse.query.api;
 
-import io.lynse.model.StreamPattern;
+import io.lynse.model.logs.StreamPattern;
 
 import java.util.Comparator;
 import java.util.List;

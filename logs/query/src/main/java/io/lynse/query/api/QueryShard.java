@@ -1,7 +1,7 @@
 package io.lynse.query.api;
 
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 
 import java.util.function.LongConsumer;
 

@@ -1,6 +1,6 @@
 package io.lynse.query.api;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 

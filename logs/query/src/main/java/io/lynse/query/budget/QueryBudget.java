@@ -5,8 +5,8 @@ import com.google.re2j.Pattern;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 import io.lynse.query.api.QueryException;
 
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.lynse.query.budget;
 
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.net.ExponentialBackoff;
 
 import org.jspecify.annotations.Nullable;

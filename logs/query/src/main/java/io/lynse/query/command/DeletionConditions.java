@@ -1,6 +1,6 @@
 package io.lynse.query.command;
 
-import io.lynse.model.RegexSyntax;
+import io.lynse.model.filter.RegexSyntax;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.expression.CompiledExpression;
 import io.lynse.query.stage.Stage;

@@ -2,7 +2,7 @@ package io.lynse.query.command;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.expression.Values;

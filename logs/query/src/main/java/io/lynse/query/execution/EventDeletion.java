@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionEntry;
 import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.DeletionTarget;

@@ -2,7 +2,7 @@ package io.lynse.query.execution;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryHint;
 import io.lynse.query.api.QueryShard;

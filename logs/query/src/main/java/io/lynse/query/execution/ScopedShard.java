@@ -1,7 +1,7 @@
 package io.lynse.query.execution;
 
-import io.lynse.model.Deadline;
-import io.lynse.model.ReadContext;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.ReadContext;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.api.QueryShard;
 

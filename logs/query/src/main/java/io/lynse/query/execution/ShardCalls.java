@@ -3,7 +3,7 @@ package io.lynse.query.execution;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome.SkippedBlock;
 import io.lynse.query.api.QueryShard;

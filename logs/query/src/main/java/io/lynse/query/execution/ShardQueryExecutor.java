@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;

@@ -6,7 +6,7 @@ import static io.lynse.events.query.QueryArgument.string;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.query.QueryArgument;
 import io.lynse.events.query.QueryBuilder;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.aggregate.LabelSetAccumulator;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;

@@ -1,6 +1,6 @@
 package io.lynse.query.source;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 /**
  * The events of one replica. Thread-safe.

@@ -3,7 +3,7 @@ package io.lynse.query.syntax;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import io.lynse.model.RegexSyntax;
+import io.lynse.model.filter.RegexSyntax;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.Regexes;
 

@@ -3,7 +3,7 @@ package io.lynse.query.aggregate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;

@@ -3,13 +3,12 @@ package io.lynse.query.execution;
 import static io.lynse.query.api.QueryException.Code.QUERY_MEMORY_EXCEEDED;
 import static io.lynse.query.api.QueryException.Code.QUERY_TIMEOUT;
 import static io.lynse.query.api.QueryException.Code.SHARDS_UNAVAILABLE;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lynse.error.LynseError;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.CommandMemory;

@@ -3,7 +3,6 @@ package io.lynse.query.execution;
 import static io.lynse.query.api.QueryException.Code.QUERY_MEMORY_EXCEEDED;
 import static io.lynse.query.api.QueryException.Code.QUERY_TIMEOUT;
 import static io.lynse.query.api.QueryException.Code.QUERY_TOO_LARGE;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -11,8 +10,8 @@ import io.lynse.error.LynseError;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.query.QueryArgument;
 import io.lynse.memory.MemoryBudget;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryBudget;

@@ -1,7 +1,6 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -9,7 +8,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryShard;

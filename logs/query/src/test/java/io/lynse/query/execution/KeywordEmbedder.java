@@ -1,6 +1,6 @@
 package io.lynse.query.execution;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.text.Embedder;
 
 import java.util.ArrayList;

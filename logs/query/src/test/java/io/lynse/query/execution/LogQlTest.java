@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.query.QueryBuilder;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;

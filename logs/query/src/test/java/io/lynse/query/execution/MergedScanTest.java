@@ -2,7 +2,7 @@ package io.lynse.query.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryShard;
 

@@ -4,7 +4,7 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;

@@ -4,7 +4,7 @@ import io.lynse.events.model.EventId;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
 import io.lynse.streams.commit.SavedIds;
 
 import org.jspecify.annotations.Nullable;

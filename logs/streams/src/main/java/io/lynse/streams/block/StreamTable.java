@@ -4,9 +4,9 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.IdKind;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
-import io.lynse.model.SkippedEvents;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.logs.SkippedEvents;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
@@ -99,9 +99,9 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /**
-     * Returns whether files may have the formats of {@link io.lynse.model.FormatLevel#LOG_LAYOUT}.
-     * The members of a group switch at different entries, so the result must not affect which
-     * events a member has. Does not block.
+     * Returns whether files may have the formats of {@link
+     * io.lynse.model.version.FormatLevel#LOG_LAYOUT}. The members of a group switch at different
+     * entries, so the result must not affect which events a member has. Does not block.
      */
     public boolean usesLogLayout() {
         return logLayout;

@@ -1,8 +1,8 @@
 package io.lynse.streams.commit;
 
 import io.lynse.model.Checksums;
-import io.lynse.model.ProductVersion;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.SegmentDescription;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * @param contentIds the window of content ids
  * @param erasureLsn the last entry that deleted events or dropped a stream, or {@link Lsn#NONE}
  * @param logLayout whether files may have the formats of {@link
- *     io.lynse.model.FormatLevel#LOG_LAYOUT}. Version 6 records this.
+ *     io.lynse.model.version.FormatLevel#LOG_LAYOUT}. Version 6 records this.
  */
 public record StreamManifest(
         long generation,

@@ -1,7 +1,7 @@
 package io.lynse.streams.remote;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.budget.StoreRetry;
 
 import org.jspecify.annotations.Nullable;

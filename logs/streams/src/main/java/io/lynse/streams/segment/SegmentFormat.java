@@ -1,6 +1,6 @@
 package io.lynse.streams.segment;
 
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
 

@@ -6,7 +6,7 @@ import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;

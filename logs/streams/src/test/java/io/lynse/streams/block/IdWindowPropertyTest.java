@@ -6,7 +6,7 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.EventId;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.logs.SkippedEvents;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

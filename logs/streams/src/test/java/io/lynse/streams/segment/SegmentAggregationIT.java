@@ -6,7 +6,7 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;

@@ -16,7 +16,7 @@ import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.Trait;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;

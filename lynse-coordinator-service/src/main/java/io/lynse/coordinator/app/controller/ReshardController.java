@@ -16,9 +16,9 @@ import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;

@@ -8,10 +8,10 @@ import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

@@ -5,8 +5,8 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;

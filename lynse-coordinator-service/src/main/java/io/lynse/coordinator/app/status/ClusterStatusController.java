@@ -15,7 +15,7 @@ import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
 import io.lynse.memory.MemoryPool;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.ProductVersion;
+import io.lynse.model.version.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;

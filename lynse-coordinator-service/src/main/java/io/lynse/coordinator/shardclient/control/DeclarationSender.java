@@ -6,10 +6,10 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
 import io.lynse.model.Checksums;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.Deadline;
-import io.lynse.model.IndexProperties;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.index.IndexProperties;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.v1.DeclareIndexesRequest;
 

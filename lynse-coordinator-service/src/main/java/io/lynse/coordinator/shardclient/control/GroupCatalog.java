@@ -1,9 +1,9 @@
 package io.lynse.coordinator.shardclient.control;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
 

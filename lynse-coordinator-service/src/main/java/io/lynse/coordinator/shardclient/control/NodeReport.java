@@ -2,7 +2,6 @@ package io.lynse.coordinator.shardclient.control;
 
 import io.lynse.files.MappingUsage;
 import io.lynse.memory.MemoryUsage;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
@@ -10,6 +9,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.wire.CredentialWire;
 import io.lynse.wire.MemoryWire;
 import io.lynse.wire.UploadWire;

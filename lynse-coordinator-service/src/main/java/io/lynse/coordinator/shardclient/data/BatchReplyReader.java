@@ -7,7 +7,7 @@ import com.google.protobuf.WireFormat;
 
 import io.lynse.compute.TimeSlice;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
+import io.lynse.model.search.Hits;
 import io.lynse.wire.v1.BatchSearchReply;
 
 import java.io.IOException;

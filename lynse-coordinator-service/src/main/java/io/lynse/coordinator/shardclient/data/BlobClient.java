@@ -4,9 +4,9 @@ import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.ListBlobKeysReply;
 import io.lynse.wire.v1.ListBlobKeysRequest;
@@ -21,8 +21,8 @@ import java.util.Optional;
 
 /**
  * Reads blobs and their keys from one member. The member must support {@link
- * io.lynse.model.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@code ShardClient},
- * and charge their response to the given memory.
+ * io.lynse.model.version.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@code
+ * ShardClient}, and charge their response to the given memory.
  */
 public final class BlobClient {
 

@@ -4,17 +4,17 @@ import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.copy.KeyContents;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
@@ -31,8 +31,8 @@ import java.util.List;
 
 /**
  * Reads one generation of a collection from a primary for a resharding. Every read is a strong one.
- * The member must support {@link io.lynse.model.FormatLevel#RESHARDING}. Calls block and fail like
- * those of {@code ShardClient}.
+ * The member must support {@link io.lynse.model.version.FormatLevel#RESHARDING}. Calls block and
+ * fail like those of {@code ShardClient}.
  */
 public final class GenerationClient {
     private final NodeCalls calls;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.shardclient.data;
 
-import io.lynse.model.Hits;
+import io.lynse.model.search.Hits;
 
 import java.util.List;
 

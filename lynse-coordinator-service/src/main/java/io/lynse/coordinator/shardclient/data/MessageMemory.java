@@ -1,7 +1,7 @@
 package io.lynse.coordinator.shardclient.data;
 
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.Scorer;
 import io.lynse.model.score.VectorScorer;

@@ -7,14 +7,14 @@ import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.WholeRow;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.WholeRow;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.PageWire;
 import io.lynse.wire.WholeRowWire;
@@ -28,8 +28,8 @@ import java.util.List;
 
 /**
  * Reads pages of rows from one member, and counts rows. The member must support {@link
- * io.lynse.model.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@link ShardClient},
- * and charge their response to the given memory.
+ * io.lynse.model.version.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@link
+ * ShardClient}, and charge their response to the given memory.
  */
 public final class PageClient {
 
@@ -72,7 +72,10 @@ public final class PageClient {
         }
     }
 
-    /** Reads live rows. The member must support {@link io.lynse.model.FormatLevel#ROW_CHANGES}. */
+    /**
+     * Reads live rows. The member must support {@link
+     * io.lynse.model.version.FormatLevel#ROW_CHANGES}.
+     */
     public List<WholeRow> readWholeRows(
             ReadFence fence,
             CollectionId collection,

@@ -7,14 +7,14 @@ import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.AttachedVectorWire;
@@ -36,8 +36,8 @@ import java.util.List;
 
 /**
  * Runs text, sparse and named-field searches on one member. The member must support {@link
- * io.lynse.model.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@link ShardClient},
- * and charge their response to the given memory.
+ * io.lynse.model.version.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@link
+ * ShardClient}, and charge their response to the given memory.
  */
 public final class SearchClient {
 
@@ -108,7 +108,7 @@ public final class SearchClient {
 
     /**
      * Returns the document frequencies of a sparse query's indices in the member's shard group. The
-     * member must support {@link io.lynse.model.FormatLevel#ROW_CHANGES}.
+     * member must support {@link io.lynse.model.version.FormatLevel#ROW_CHANGES}.
      *
      * @param corpus selects the rows that count. It has its own call, which an older member
      *     rejects.
@@ -203,7 +203,9 @@ public final class SearchClient {
         }
     }
 
-    /** Runs a scorer. The member must support {@link io.lynse.model.FormatLevel#SCORERS}. */
+    /**
+     * Runs a scorer. The member must support {@link io.lynse.model.version.FormatLevel#SCORERS}.
+     */
     public Hits score(
             ReadFence fence,
             CollectionId collection,

@@ -4,12 +4,12 @@ import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.OrderedId;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.search.OrderedId;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.wire.ValueWire;
 import io.lynse.wire.v1.ReadFacetReply;
 import io.lynse.wire.v1.ReadOrderedReply;
@@ -21,8 +21,8 @@ import java.util.List;
 
 /**
  * Reads facets and ordered rows from one member. The member must support {@link
- * io.lynse.model.FormatLevel#ROW_CHANGES}. Calls block and fail like those of {@code ShardClient},
- * and charge their response to the given memory.
+ * io.lynse.model.version.FormatLevel#ROW_CHANGES}. Calls block and fail like those of {@code
+ * ShardClient}, and charge their response to the given memory.
  */
 public final class ValueClient {
     /** One result as a message and as a record, without the characters of a string. */

@@ -9,7 +9,7 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.ShardGrpc;

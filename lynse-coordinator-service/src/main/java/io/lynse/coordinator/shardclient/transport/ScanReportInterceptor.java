@@ -9,8 +9,8 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.lynse.model.QueryControl;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.SearchProfile;
 import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.ScanReport;
 

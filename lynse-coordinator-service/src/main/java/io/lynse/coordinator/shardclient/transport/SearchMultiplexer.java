@@ -6,7 +6,7 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.NumberedSearchResult;

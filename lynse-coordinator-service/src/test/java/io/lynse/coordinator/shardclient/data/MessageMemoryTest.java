@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.index.Metric;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;

@@ -3,8 +3,8 @@ package io.lynse.shard.grpc.control;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 import io.lynse.engine.Engine;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionProperties;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.v1.CollectionDeclarations;

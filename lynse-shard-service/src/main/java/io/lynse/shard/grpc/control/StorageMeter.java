@@ -2,8 +2,8 @@ package io.lynse.shard.grpc.control;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.BlobCompanion;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionStats;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.shard.metrics.DiskUsage;
 import io.lynse.wire.ErasureWire;

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionStats;
-import io.lynse.model.SkippedEvents;
+import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.logs.SkippedEvents;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;

@@ -2,11 +2,11 @@ package io.lynse.shard.grpc.data;
 
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.BulkMessage;

@@ -2,8 +2,8 @@ package io.lynse.shard.grpc.data;
 
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
 import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;

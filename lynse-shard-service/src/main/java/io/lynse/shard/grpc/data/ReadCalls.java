@@ -5,8 +5,8 @@ import com.google.protobuf.Parser;
 
 import io.grpc.stub.StreamObserver;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
 import io.lynse.shard.grpc.transport.ChunkedReply;
 import io.lynse.shard.grpc.transport.ChunkedRequest;
 import io.lynse.shard.grpc.transport.Deadlines;

@@ -2,9 +2,9 @@ package io.lynse.shard.grpc.data;
 
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Condition;
-import io.lynse.model.ValueOrder;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.BulkMessage;

@@ -12,10 +12,10 @@ import io.grpc.StatusRuntimeException;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
-import io.lynse.model.SearchProfile;
-import io.lynse.model.UnindexedScans;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.request.UnindexedScans;
 import io.lynse.wire.QueryOwner;
 import io.lynse.wire.ScanWire;
 

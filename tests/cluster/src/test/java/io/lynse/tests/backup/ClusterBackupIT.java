@@ -1,7 +1,6 @@
 package io.lynse.tests.backup;
 
 import static io.lynse.tests.backup.BackupClient.named;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,8 +16,8 @@ import io.lynse.error.LynseException;
 import io.lynse.maintenance.backup.BackupSource;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
-import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.backup.BackupVerifier;
 import io.lynse.objectstore.layout.BucketReader;

@@ -1,12 +1,11 @@
 package io.lynse.tests.commands;
 
 import static io.lynse.testkit.http.RequestBodies.merge;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.inprocess.FullDiskCluster;

@@ -12,8 +12,8 @@ import ch.qos.logback.core.AppenderBase;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
 import io.lynse.testkit.http.Api;

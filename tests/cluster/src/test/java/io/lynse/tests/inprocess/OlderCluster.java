@@ -5,7 +5,7 @@ import io.lynse.coordinator.metadata.OwnerDiscovery;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.tls.Tls;
 
 import java.nio.file.Path;

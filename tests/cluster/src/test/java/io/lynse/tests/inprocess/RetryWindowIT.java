@@ -1,13 +1,12 @@
 package io.lynse.tests.inprocess;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.EntryValidator;
 import io.lynse.shard.membership.NodeMembership;

@@ -8,7 +8,7 @@ import io.lynse.cli.adopt.AdoptionPrinter;
 import io.lynse.cli.adopt.Endpoint;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;

@@ -1,6 +1,6 @@
 package io.lynse.tests.ledger;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 /** One violation of a guarantee. */
 public record LedgerProblem(Kind kind, RowId id, String description) {

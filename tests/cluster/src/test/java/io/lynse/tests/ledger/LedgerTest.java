@@ -2,7 +2,7 @@ package io.lynse.tests.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.ledger.Ledger.PendingRead;
 import io.lynse.tests.ledger.LedgerProblem.Kind;

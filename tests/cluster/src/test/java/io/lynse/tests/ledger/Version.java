@@ -1,6 +1,6 @@
 package io.lynse.tests.ledger;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

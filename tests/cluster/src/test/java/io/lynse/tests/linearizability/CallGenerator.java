@@ -2,10 +2,10 @@ package io.lynse.tests.linearizability;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
 import io.lynse.tests.linearizability.CallResult.Changed;
 import io.lynse.tests.linearizability.CallResult.Observed;
 

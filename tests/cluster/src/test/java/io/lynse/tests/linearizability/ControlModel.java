@@ -3,7 +3,7 @@ package io.lynse.tests.linearizability;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 /**
  * Sequential model of the lease and the names. It is written independently, because the checker

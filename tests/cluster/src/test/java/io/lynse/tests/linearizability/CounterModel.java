@@ -1,7 +1,7 @@
 package io.lynse.tests.linearizability;
 
 import io.lynse.metadata.Command;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 /** Sequential model of id allocation and of fixing the dimension, for one collection. */
 record CounterModel(Counter initial) implements Model<Counter, Call, CallResult> {

@@ -3,7 +3,7 @@ package io.lynse.tests.linearizability;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import java.util.List;
 import java.util.Map;

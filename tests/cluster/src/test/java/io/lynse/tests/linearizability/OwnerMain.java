@@ -6,7 +6,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.HybridClock;
+import io.lynse.model.row.HybridClock;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.control.GrpcGroupMetadata;
 import io.lynse.shard.grpc.replication.GrpcPeers;

@@ -1,6 +1,6 @@
 package io.lynse.tests.overload;
 
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.overload.RequestSequence.Numbered;
 

@@ -22,7 +22,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.tests.inprocess.ShardNodes;
 import io.lynse.tls.Tls;
 

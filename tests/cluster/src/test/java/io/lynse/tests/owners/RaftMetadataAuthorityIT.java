@@ -19,10 +19,10 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 import io.lynse.tests.inprocess.ShardNodes;
 import io.lynse.tls.Tls;
 

@@ -4,7 +4,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.QuorumHealth;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.tests.processes;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.BinaryBodyBuilder;

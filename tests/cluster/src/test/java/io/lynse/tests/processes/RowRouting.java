@@ -1,8 +1,8 @@
 package io.lynse.tests.processes;
 
 import io.lynse.coordinator.routing.BucketHash;
-import io.lynse.model.CollectionName;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.row.RowId;
 import io.lynse.testkit.http.Api;
 
 import tools.jackson.databind.JsonNode;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.vector.hnsw.IndexState;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;

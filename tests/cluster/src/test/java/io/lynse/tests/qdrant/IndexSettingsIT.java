@@ -1,15 +1,14 @@
 package io.lynse.tests.qdrant;
 
 import static io.lynse.tests.qdrant.CollectionNamesIT.send;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.backend.Backend;
 import io.lynse.coordinator.config.ClusterConfigFile;
-import io.lynse.model.CollectionName;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;

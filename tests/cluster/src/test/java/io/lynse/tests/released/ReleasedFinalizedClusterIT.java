@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.condition.EnabledOnOs;

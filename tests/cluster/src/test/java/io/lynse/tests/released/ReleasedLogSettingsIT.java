@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.metadata.StateFile;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.condition.EnabledOnOs;

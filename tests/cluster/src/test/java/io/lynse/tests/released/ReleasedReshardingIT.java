@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.inprocess.Server;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 
 import io.lynse.metadata.Durability;
-import io.lynse.model.Ids;
-import io.lynse.model.RowSelection;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.row.Ids;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.storage.apply.ReplicatedLog;

@@ -6,7 +6,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

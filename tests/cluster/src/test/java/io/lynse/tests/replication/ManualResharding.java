@@ -11,13 +11,13 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Generation;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
-import io.lynse.model.CollectionName;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,6 @@ package io.lynse.tests.replication;
 
 import static io.lynse.tests.replication.ManualCluster.TIMEOUT;
 import static io.lynse.tests.replication.ManualCluster.deadline;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -19,14 +18,14 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.WriteReply;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.filter.RowSelection;
+import io.lynse.model.row.Rows;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.transfer.CatchUpProgress.Phase;
 import io.lynse.shard.transfer.CatchUpSettings;

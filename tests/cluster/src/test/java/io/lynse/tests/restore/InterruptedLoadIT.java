@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.backend.Backend;
 import io.lynse.backend.CatalogOperations;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.inprocess.Server;

@@ -1,7 +1,6 @@
 package io.lynse.tests.streams;
 
 import static io.lynse.tests.streams.NumberedEvents.numbers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,9 +15,9 @@ import io.lynse.coordinator.stream.ClusterLogDeployment;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;

@@ -1,7 +1,6 @@
 package io.lynse.tests.streams;
 
 import static io.lynse.tests.streams.NumberedEvents.numbers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.stream.ClusterLogBackend;
 import io.lynse.events.model.Rotation;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;

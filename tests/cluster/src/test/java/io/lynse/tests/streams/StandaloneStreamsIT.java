@@ -9,7 +9,7 @@ import io.lynse.engine.Engine;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;

@@ -3,8 +3,8 @@ package io.lynse.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.FormatLevel;
-import io.lynse.model.Release;
+import io.lynse.model.version.FormatLevel;
+import io.lynse.model.version.Release;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;

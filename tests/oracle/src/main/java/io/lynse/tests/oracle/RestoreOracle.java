@@ -1,6 +1,6 @@
 package io.lynse.tests.oracle;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.lynse.tests.oracle;
 
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 
 import java.util.List;
 import java.util.Map;

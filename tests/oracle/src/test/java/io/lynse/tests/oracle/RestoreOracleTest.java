@@ -2,8 +2,8 @@ package io.lynse.tests.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 
 import org.junit.jupiter.api.Test;
 

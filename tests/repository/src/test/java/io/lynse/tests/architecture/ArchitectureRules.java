@@ -104,7 +104,7 @@ final class ArchitectureRules {
                                 .should()
                                 .dependOnClassesThat(
                                         nameMatching(
-                                                ".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
+                                                ".*\\.model\\.(\\w+\\.)?(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
                         "StorageWithVectors"),
                 new ArchitectureRule(
                         "the engine does not use Spring",

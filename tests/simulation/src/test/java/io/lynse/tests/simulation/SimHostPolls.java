@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
-import io.lynse.model.AlignedTime;
+import io.lynse.model.logs.AlignedTime;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.lynse.bench.baseline;
 
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;

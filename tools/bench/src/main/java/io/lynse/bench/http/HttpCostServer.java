@@ -15,11 +15,11 @@ import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
 import io.lynse.shippers.ShipperRoutes;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

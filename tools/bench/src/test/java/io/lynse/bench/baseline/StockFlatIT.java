@@ -2,7 +2,7 @@ package io.lynse.bench.baseline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

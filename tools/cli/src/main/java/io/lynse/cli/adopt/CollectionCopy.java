@@ -8,8 +8,8 @@ import static io.lynse.cli.adopt.CollectionReader.namedVectors;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
-import io.lynse.model.CollectionProperties;
 import io.lynse.model.attachment.RemovedVectors;
+import io.lynse.model.collection.CollectionProperties;
 
 import tools.jackson.databind.JsonNode;
 

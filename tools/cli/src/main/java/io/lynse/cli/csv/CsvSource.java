@@ -9,8 +9,8 @@ import io.lynse.cli.rowfile.RowSource;
 import io.lynse.cli.rowfile.RowValues;
 import io.lynse.cli.rowfile.TextFile;
 import io.lynse.cli.rowfile.VectorText;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 import io.lynse.text.CellText;
 import io.lynse.text.DecimalMark;
 

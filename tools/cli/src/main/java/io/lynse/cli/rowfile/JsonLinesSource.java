@@ -2,7 +2,7 @@ package io.lynse.cli.rowfile;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.lynse.cli.rowfile;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
-import io.lynse.model.CollectionSpec;
+import io.lynse.model.collection.CollectionSpec;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.lynse.cli.rowfile;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.lynse.cli.rowfile;
 
 import static io.lynse.cli.rowfile.RowFileException.quote;
 
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.document.Chunk;
 import io.lynse.cli.transfer.RemoteCollection.Schema;
-import io.lynse.model.ElementType;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.lynse.cli.rowfile.FileRow;
 import io.lynse.cli.rowfile.RowFileException;
 import io.lynse.cli.rowfile.RowReader;
 import io.lynse.cli.rowfile.RowSource;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import java.io.IOException;
 import java.util.Arrays;

@@ -13,8 +13,8 @@ import io.lynse.cli.rowfile.JsonLinesWriter;
 import io.lynse.cli.rowfile.NpyWriter;
 import io.lynse.cli.rowfile.RowWriter;
 import io.lynse.cli.transfer.RemoteCollection.Schema;
-import io.lynse.model.TypedOperator;
 import io.lynse.model.filter.FilterTerm;
+import io.lynse.model.filter.TypedOperator;
 
 import org.jspecify.annotations.Nullable;
 

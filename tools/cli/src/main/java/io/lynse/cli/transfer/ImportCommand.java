@@ -16,8 +16,8 @@ import io.lynse.cli.rowfile.RowFileException;
 import io.lynse.cli.rowfile.RowReader;
 import io.lynse.cli.rowfile.RowSource;
 import io.lynse.cli.transfer.RemoteCollection.Schema;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

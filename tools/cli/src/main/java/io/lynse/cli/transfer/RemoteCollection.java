@@ -6,7 +6,7 @@ import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.client.TerminalText;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.lynse.cli.transfer;
 import io.lynse.cli.rowfile.FileRow;
 import io.lynse.cli.rowfile.RowFileException;
 import io.lynse.cli.rowfile.RowSource;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

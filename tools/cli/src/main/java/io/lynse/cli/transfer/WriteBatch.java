@@ -4,8 +4,8 @@ import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.rowfile.FileRow;
 import io.lynse.cli.rowfile.RowValues;
-import io.lynse.model.RowId;
 import io.lynse.model.field.FieldWriter;
+import io.lynse.model.row.RowId;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

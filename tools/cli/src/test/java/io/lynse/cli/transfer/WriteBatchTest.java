@@ -3,8 +3,8 @@ package io.lynse.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.cli.rowfile.FileRow;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package io.lynse.engine.apply;
 
 import io.lynse.engine.blob.CopiedBlobs;
 import io.lynse.engine.row.CopiedRows;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.ReshardWire;

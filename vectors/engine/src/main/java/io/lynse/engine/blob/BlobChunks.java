@@ -3,8 +3,8 @@ package io.lynse.engine.blob;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.RowFinder;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;

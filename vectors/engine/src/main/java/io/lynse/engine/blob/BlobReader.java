@@ -12,9 +12,9 @@ import io.lynse.engine.view.SegmentView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.RowId;
 import io.lynse.model.blob.BlobRange;
 import io.lynse.model.reshard.KeyHashes;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;

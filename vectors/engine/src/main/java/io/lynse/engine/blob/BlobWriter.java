@@ -2,15 +2,15 @@ package io.lynse.engine.blob;
 
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.row.RowCounts;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 
 import org.jspecify.annotations.Nullable;
 

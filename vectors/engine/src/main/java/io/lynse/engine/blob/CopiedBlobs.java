@@ -5,10 +5,10 @@ import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.blob.BlobLimits;
 import io.lynse.model.copy.KeyContents;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ReshardWire;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.lynse.engine.catalog;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dataset.StoredCollection;
 
 /**

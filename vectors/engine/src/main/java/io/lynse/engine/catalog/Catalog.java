@@ -1,13 +1,13 @@
 package io.lynse.engine.catalog;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.row.RowErasure;
 
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +67,7 @@ public interface Catalog {
     /** Returns {@link CollectionAccess#MISSING} if the generation does not exist. */
     CollectionAccess access(CollectionId id);
 
-    /** Returns the highest {@link io.lynse.model.FormatLevel} of any applied entry. */
+    /** Returns the highest {@link io.lynse.model.version.FormatLevel} of any applied entry. */
     int formatLevel();
 
     /** Returns the latest erasures of rows, in LSN order. */

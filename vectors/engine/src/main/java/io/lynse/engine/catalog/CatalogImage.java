@@ -1,18 +1,18 @@
 package io.lynse.engine.catalog;
 
-import io.lynse.model.AliasChange;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ElementType;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.RowErasure;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.SavedObjectChange;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowErasure;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.wire.v1.CatalogState;

@@ -1,14 +1,14 @@
 package io.lynse.engine.catalog;
 
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.ElementType;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

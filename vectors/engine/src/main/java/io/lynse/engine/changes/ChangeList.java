@@ -1,11 +1,11 @@
 package io.lynse.engine.changes;
 
 import io.lynse.memory.MemoryAccount;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ReshardWire;
 
 import java.util.ArrayDeque;

@@ -7,12 +7,12 @@ import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.storage.resource.TaskGroup;
 
 import org.slf4j.Logger;

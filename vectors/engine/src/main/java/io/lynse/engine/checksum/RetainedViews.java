@@ -4,7 +4,7 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.RowChecksum;

@@ -4,7 +4,7 @@ import io.lynse.engine.vector.NonZeroVectorsFormat;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.codec.VectorsFormat;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;

@@ -11,8 +11,8 @@ import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.files.DurableFiles;
 import io.lynse.files.Shortage;
 import io.lynse.memory.MemoryPlan;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.row.ElementType;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
 

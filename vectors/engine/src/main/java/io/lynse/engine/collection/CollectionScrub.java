@@ -4,7 +4,7 @@ import io.lynse.engine.segment.LuceneSegment;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.segment.SegmentSet;
 import io.lynse.engine.vector.SinglePassInput;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 import io.lynse.storage.dataset.ScrubRateLimiter;
 
 import org.apache.lucene.codecs.CodecUtil;

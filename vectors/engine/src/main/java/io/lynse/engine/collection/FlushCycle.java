@@ -8,7 +8,7 @@ import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.segment.SegmentSet;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,6 @@ package io.lynse.engine.collection;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.segment.RowLocation;
-import io.lynse.model.Condition;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.FieldEditor;
 import io.lynse.model.change.NetChange;
@@ -16,6 +12,10 @@ import io.lynse.model.change.RowChangePreparation;
 import io.lynse.model.change.RowChangeRules;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

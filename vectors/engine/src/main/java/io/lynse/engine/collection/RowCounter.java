@@ -1,9 +1,9 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.copy.UsedIds;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 /** A mutable version of {@link RowCounts}. */
 final class RowCounter {

@@ -17,12 +17,6 @@ import io.lynse.engine.segment.RowLookup;
 import io.lynse.engine.segment.SegmentSet;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
-import io.lynse.model.WriteKind;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.change.FieldChange;
@@ -31,6 +25,12 @@ import io.lynse.model.change.RowChange;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.copy.UsedIds;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WriteKind;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
@@ -185,7 +185,7 @@ final class RowTable {
 
     /**
      * Writes a batch. It must be non-empty, have the table's dimension and pass {@link
-     * io.lynse.model.BatchRules}.
+     * io.lynse.model.row.BatchRules}.
      *
      * @param clock the clock value for the order stamps of new rows
      * @return the ids of the rows, in row order

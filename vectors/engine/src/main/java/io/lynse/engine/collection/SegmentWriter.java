@@ -7,12 +7,12 @@ import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.SegmentSet;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowBatch;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.Term;
 import org.jspecify.annotations.Nullable;

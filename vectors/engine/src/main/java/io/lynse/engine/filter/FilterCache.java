@@ -14,9 +14,9 @@ import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
 
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.search.BulkScorer;

@@ -5,9 +5,9 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.RowFinder;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.Deadline;
-import io.lynse.model.Ids;
 import io.lynse.model.change.CostlyFilter;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -6,8 +6,8 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 
 import java.io.IOException;
 import java.util.HashMap;

@@ -9,8 +9,8 @@ import io.lynse.engine.inverted.field.FieldIndex;
 import io.lynse.engine.inverted.postings.InvertedIndex;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.Deadline;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
 
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Accountable;

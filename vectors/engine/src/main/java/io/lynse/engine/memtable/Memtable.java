@@ -1,11 +1,11 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.memory.MemoryPlan;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.Vectors;
 
 import org.jspecify.annotations.Nullable;
 

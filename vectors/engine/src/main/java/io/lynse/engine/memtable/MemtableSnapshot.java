@@ -4,10 +4,10 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.RowLocation;
 import io.lynse.engine.segment.RowState;
 import io.lynse.engine.segment.VectorBlock;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;

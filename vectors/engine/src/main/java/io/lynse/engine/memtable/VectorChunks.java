@@ -1,8 +1,8 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.vector.StoredElements;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

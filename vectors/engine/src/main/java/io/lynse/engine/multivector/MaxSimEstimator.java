@@ -8,7 +8,7 @@ import io.lynse.engine.inverted.postings.TermDictionary;
 import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.multivector.CrossPolytopeHash.Probe;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

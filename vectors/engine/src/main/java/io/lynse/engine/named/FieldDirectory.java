@@ -7,7 +7,7 @@ import io.lynse.engine.segment.SegmentNorms;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.vector.hnsw.VectorDocs;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.util.Accountable;
 

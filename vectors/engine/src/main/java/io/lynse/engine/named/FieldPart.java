@@ -9,8 +9,8 @@ import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.hnsw.VectorDocs;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.VectorPart;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.lynse.engine.derived.codes.IndexedVectors;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.VectorPart;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.io.IOException;
 import java.time.Duration;

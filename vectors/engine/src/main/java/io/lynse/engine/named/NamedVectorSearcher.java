@@ -21,13 +21,13 @@ import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.Query;
-import io.lynse.model.SearchProfile;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

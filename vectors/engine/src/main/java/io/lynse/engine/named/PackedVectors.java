@@ -5,7 +5,7 @@ import io.lynse.engine.derived.cache.SegmentIndexKey;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.util.Accountable;
 

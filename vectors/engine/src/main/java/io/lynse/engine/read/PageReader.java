@@ -8,12 +8,12 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.OrderStamp;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowCursor;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope.Tombstones;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.OrderStamp;
 
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BitSetIterator;

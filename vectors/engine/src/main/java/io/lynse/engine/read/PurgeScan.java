@@ -6,11 +6,11 @@ import io.lynse.engine.vector.NonZeroVectorsFormat;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.change.VectorChanges;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReader;

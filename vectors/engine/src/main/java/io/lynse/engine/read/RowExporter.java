@@ -9,12 +9,12 @@ import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.RowFinder;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
 import io.lynse.model.copy.KeyContents;
 import io.lynse.model.reshard.KeyHashes;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 import io.lynse.wire.ReshardWire;
 
 import org.apache.lucene.util.BytesRef;

@@ -4,7 +4,7 @@ import io.lynse.engine.derived.cache.BuildMemory;
 import io.lynse.engine.inverted.postings.InvertedIndex;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.segment.PartRows;
-import io.lynse.model.OrderStamp;
+import io.lynse.model.row.OrderStamp;
 
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;

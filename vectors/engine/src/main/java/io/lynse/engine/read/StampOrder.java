@@ -1,6 +1,6 @@
 package io.lynse.engine.read;
 
-import io.lynse.model.OrderStamp;
+import io.lynse.model.row.OrderStamp;
 
 import java.util.Comparator;
 import java.util.List;

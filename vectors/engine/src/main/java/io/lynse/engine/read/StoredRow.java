@@ -1,7 +1,7 @@
 package io.lynse.engine.read;
 
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import java.util.Comparator;
 

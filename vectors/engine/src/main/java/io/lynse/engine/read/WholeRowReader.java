@@ -7,12 +7,12 @@ import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.RowFinder;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
-import io.lynse.model.WholeRow;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 import io.lynse.model.page.WholeRowRequest;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WholeRow;
 
 import java.io.IOException;
 import java.util.ArrayList;

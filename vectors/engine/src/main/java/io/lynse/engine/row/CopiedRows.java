@@ -1,12 +1,12 @@
 package io.lynse.engine.row;
 
 import io.lynse.engine.vector.StoredElements;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.copy.KeyContents;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;

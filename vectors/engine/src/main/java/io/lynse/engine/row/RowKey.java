@@ -1,6 +1,6 @@
 package io.lynse.engine.row;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.util.BytesRef;
 

@@ -8,13 +8,13 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.field.FieldPicker;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.formula.Formula;
 import io.lynse.model.formula.FormulaEvaluator;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowId;
 import io.lynse.model.score.Candidates;
 
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package io.lynse.engine.score;
 import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.vector.kernels.ScanKernel;
 import io.lynse.engine.vector.kernels.ScanKernels;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.Similarity;
 import io.lynse.model.score.VectorScorer;
 

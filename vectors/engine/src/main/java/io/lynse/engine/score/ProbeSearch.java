@@ -2,15 +2,15 @@ package io.lynse.engine.score;
 
 import io.lynse.engine.search.BatchPlan;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.Query;
-import io.lynse.model.RowId;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.Objective;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Hits;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,12 +7,12 @@ import io.lynse.engine.search.RankedRows;
 import io.lynse.engine.view.RowFinder;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.SearchProfile;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.row.Ids;
 import io.lynse.model.score.Candidates;
 import io.lynse.model.score.ScoreRequest;
+import io.lynse.model.search.Hits;
 
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BitSetIterator;

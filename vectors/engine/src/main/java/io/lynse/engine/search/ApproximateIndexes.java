@@ -8,11 +8,11 @@ import io.lynse.engine.derived.codes.IndexedVectors;
 import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.Query;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import io.lynse.engine.vector.kernels.ScanKernel;
 import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.engine.vector.kernels.ScanPacer;
 import io.lynse.engine.view.VectorPart;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

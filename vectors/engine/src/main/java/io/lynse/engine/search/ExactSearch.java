@@ -16,10 +16,10 @@ import io.lynse.engine.vector.kernels.Workers;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.VectorPart;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.Query;
-import io.lynse.model.SearchProfile;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

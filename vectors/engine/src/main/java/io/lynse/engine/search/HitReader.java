@@ -5,11 +5,11 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
+import io.lynse.model.search.Hits;
 
 import org.jspecify.annotations.Nullable;
 

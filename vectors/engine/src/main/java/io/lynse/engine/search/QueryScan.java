@@ -7,8 +7,8 @@ import io.lynse.engine.vector.kernels.ScanKernel;
 import io.lynse.engine.vector.kernels.ScanOptions;
 import io.lynse.engine.vector.kernels.ScoreFloor;
 import io.lynse.engine.vector.kernels.SegmentHits;
-import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
+import io.lynse.model.search.Query;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;

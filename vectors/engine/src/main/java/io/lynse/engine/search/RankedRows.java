@@ -3,8 +3,8 @@ package io.lynse.engine.search;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Hits;
 import io.lynse.model.index.Metric;
+import io.lynse.model.search.Hits;
 
 import org.apache.lucene.util.BytesRef;
 

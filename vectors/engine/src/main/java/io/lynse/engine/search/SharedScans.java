@@ -4,9 +4,9 @@ import io.lynse.compute.ComputePool;
 import io.lynse.compute.PooledWork;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Hits;
-import io.lynse.model.QueryControl;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.search.Hits;
 
 import java.io.IOException;
 import java.time.Duration;

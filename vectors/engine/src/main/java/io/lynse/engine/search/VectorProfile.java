@@ -1,7 +1,7 @@
 package io.lynse.engine.search;
 
-import io.lynse.model.Deadline;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
 
 import org.jspecify.annotations.Nullable;
 

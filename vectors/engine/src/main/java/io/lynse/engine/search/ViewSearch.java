@@ -4,9 +4,9 @@ import io.lynse.engine.vector.kernels.ScanOptions;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.search.Query;
 
 import org.jspecify.annotations.Nullable;
 

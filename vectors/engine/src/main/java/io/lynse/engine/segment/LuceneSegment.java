@@ -2,7 +2,7 @@ package io.lynse.engine.segment;
 
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.vector.MappedVectors;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.FloatVectorValues;

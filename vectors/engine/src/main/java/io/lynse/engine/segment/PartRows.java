@@ -1,8 +1,8 @@
 package io.lynse.engine.segment;
 
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.MultivectorCodec;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.LeafReader;

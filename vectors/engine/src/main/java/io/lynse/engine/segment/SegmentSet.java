@@ -1,7 +1,7 @@
 package io.lynse.engine.segment;
 
 import io.lynse.engine.vector.hnsw.SegmentGraph;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexReader;

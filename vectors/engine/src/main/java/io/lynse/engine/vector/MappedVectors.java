@@ -1,6 +1,6 @@
 package io.lynse.engine.vector;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.lucene95.HasIndexSlice;
 import org.apache.lucene.index.FloatVectorValues;

@@ -1,8 +1,8 @@
 package io.lynse.engine.vector;
 
 import io.lynse.engine.row.RowDocument;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;

@@ -4,7 +4,7 @@ import static io.lynse.engine.vector.NonZeroVectorsFormat.EXTENSION;
 import static io.lynse.engine.vector.NonZeroVectorsFormat.NAME;
 import static io.lynse.engine.vector.NonZeroVectorsFormat.VERSION;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;

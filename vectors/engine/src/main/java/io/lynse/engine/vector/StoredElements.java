@@ -1,6 +1,6 @@
 package io.lynse.engine.vector;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

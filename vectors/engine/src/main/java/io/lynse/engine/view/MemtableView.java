@@ -6,7 +6,7 @@ import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.segment.RowState;
 import io.lynse.engine.segment.VectorBlock;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.RowLookup;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 

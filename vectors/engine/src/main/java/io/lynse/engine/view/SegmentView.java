@@ -8,8 +8,8 @@ import io.lynse.engine.segment.RowState;
 import io.lynse.engine.segment.VectorBlock;
 import io.lynse.engine.vector.MappedVectors;
 import io.lynse.engine.vector.hnsw.SegmentGraph;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.util.FixedBitSet;

@@ -3,8 +3,8 @@ package io.lynse.engine.view;
 import io.lynse.engine.segment.VectorBlock;
 import io.lynse.engine.segment.VectorRows;
 import io.lynse.engine.vector.hnsw.SegmentGraph;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,14 +2,14 @@ package io.lynse.engine.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 

@@ -8,13 +8,13 @@ import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowBatch;
-import io.lynse.model.Vectors;
-import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.Vectors;
+import io.lynse.model.row.WriteKind;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,11 +14,11 @@ import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.GraphSpec;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;

@@ -11,8 +11,8 @@ import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionId;
-import io.lynse.model.IndexDeclaration;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.index.IndexDeclaration;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,12 +2,12 @@ package io.lynse.engine.crash;
 
 import io.lynse.engine.AttachmentChange;
 import io.lynse.engine.NaiveCollection;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
-import io.lynse.model.WriteKind;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WriteKind;
 import io.lynse.storage.entry.ApplyResult;
 
 import org.jspecify.annotations.Nullable;
@@ -125,6 +125,6 @@ final class NaiveEngine {
             rows.upsert(
                     ids.get(row), write.vectors()[row], fields, new OrderStamp(write.clock(), row));
         }
-        return new ApplyResult.RowsWritten(io.lynse.model.Ids.of(new ArrayList<>(ids)));
+        return new ApplyResult.RowsWritten(io.lynse.model.row.Ids.of(new ArrayList<>(ids)));
     }
 }

@@ -2,12 +2,12 @@ package io.lynse.engine.crash;
 
 import io.lynse.engine.AttachmentChange;
 import io.lynse.engine.RandomRowChanges;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.RowId;
-import io.lynse.model.WriteKind;
 import io.lynse.model.change.RowChange;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
+import io.lynse.model.row.WriteKind;
 
 import org.jspecify.annotations.Nullable;
 

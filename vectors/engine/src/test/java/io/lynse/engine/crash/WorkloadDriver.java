@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.engine.Engine;
 import io.lynse.engine.TestEngine;
 import io.lynse.error.LynseException;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.search.Query;
 import io.lynse.storage.entry.ApplyResult;
 
 import org.jspecify.annotations.Nullable;

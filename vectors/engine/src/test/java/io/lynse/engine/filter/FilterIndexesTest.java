@@ -10,9 +10,9 @@ import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.engine.inverted.field.VectorPresenceKey;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,16 +2,16 @@ package io.lynse.engine.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Condition;
-import io.lynse.model.ExpiryRule;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.RowId;
-import io.lynse.model.TypedOperator;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.collection.ExpiryRule;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.FilterTerm.Comparison;
 import io.lynse.model.filter.Operand;
+import io.lynse.model.filter.TypedOperator;
+import io.lynse.model.row.RowId;
+import io.lynse.model.version.FormatLevel;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.lynse.engine.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowKey;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -2,8 +2,8 @@ package io.lynse.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.OrderStamp;
-import io.lynse.model.RowId;
+import io.lynse.model.row.OrderStamp;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

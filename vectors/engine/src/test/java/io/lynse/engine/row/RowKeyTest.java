@@ -2,7 +2,7 @@ package io.lynse.engine.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.util.BytesRef;

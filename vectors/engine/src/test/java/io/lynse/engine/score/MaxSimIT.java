@@ -9,10 +9,10 @@ import io.lynse.engine.vector.Distances;
 import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.Similarity;
 import io.lynse.model.score.VectorScorer;
 

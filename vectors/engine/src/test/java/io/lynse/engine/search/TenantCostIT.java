@@ -7,9 +7,9 @@ import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.view.ReadView;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

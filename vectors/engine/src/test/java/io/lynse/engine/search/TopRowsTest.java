@@ -3,8 +3,8 @@ package io.lynse.engine.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowKey;
-import io.lynse.model.RowId;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.api.Test;
 

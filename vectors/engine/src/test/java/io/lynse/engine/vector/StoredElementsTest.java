@@ -2,7 +2,7 @@ package io.lynse.engine.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
-import io.lynse.model.Ids;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

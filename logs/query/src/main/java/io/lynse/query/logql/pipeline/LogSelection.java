@@ -2,7 +2,7 @@ package io.lynse.query.logql.pipeline;
 
 import io.lynse.error.LynseException;
 import io.lynse.events.model.LogEvent;
-import io.lynse.model.Names;
+import io.lynse.model.collection.Names;
 import io.lynse.query.expression.Row;
 import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.LabeledLine;

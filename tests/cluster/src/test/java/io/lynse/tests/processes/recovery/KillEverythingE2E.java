@@ -3,7 +3,7 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;

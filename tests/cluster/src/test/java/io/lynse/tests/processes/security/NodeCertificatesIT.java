@@ -14,7 +14,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.control.ProbeOutcome;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.http.tomcat.TlsBeans;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;

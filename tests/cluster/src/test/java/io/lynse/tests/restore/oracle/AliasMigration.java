@@ -3,7 +3,7 @@ package io.lynse.tests.restore.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.CollectionName;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.oracle.RestoreOracle;
 import io.lynse.tests.oracle.RestoreReport;

@@ -3,8 +3,8 @@ package io.lynse.tests.restore.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.routing.BucketHash;
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;

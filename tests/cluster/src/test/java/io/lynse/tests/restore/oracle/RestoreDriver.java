@@ -3,8 +3,8 @@ package io.lynse.tests.restore.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.store.ObjectStore;

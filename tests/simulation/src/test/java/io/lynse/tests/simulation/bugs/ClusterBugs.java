@@ -17,9 +17,9 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Ids;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.row.Ids;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.tests.simulation.PlantedBug;
 

@@ -3,9 +3,9 @@ package io.lynse.tests.simulation.catalog;
 import io.lynse.coordinator.collection.CatalogRepair;
 import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionInfo;
 
 import org.jspecify.annotations.Nullable;
 

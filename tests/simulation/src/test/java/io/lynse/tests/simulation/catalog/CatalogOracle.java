@@ -2,7 +2,7 @@ package io.lynse.tests.simulation.catalog;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionInfo;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.tests.oracle.Violation;
 
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.tests.oracle.Violation;
 
 import org.junit.jupiter.api.Test;

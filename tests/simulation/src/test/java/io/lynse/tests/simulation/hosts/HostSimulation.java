@@ -6,7 +6,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
-import io.lynse.model.FormatLevel;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.tests.oracle.Violation;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.RandomSource;

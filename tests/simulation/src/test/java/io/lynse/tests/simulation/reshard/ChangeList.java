@@ -1,9 +1,9 @@
 package io.lynse.tests.simulation.reshard;
 
-import io.lynse.model.RowId;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.lynse.tests.simulation.reshard;
 
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.Ids;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.Ids;
+import io.lynse.model.row.RowId;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;

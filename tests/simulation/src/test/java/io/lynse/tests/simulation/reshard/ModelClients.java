@@ -1,8 +1,8 @@
 package io.lynse.tests.simulation.reshard;
 
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.RowId;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.World;
 import io.lynse.tests.simulation.reshard.ReshardSimulation.Count;

@@ -2,8 +2,8 @@ package io.lynse.tests.simulation.reshard;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.tests.oracle.Violation;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.World;

@@ -9,15 +9,15 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.reshard.ChangeCursor;
 import io.lynse.model.reshard.ChangedKeys;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.ContentChecksum;
 import io.lynse.model.reshard.KeyHashes;
 import io.lynse.model.reshard.KeyKind;
+import io.lynse.model.row.RowId;
 import io.lynse.tests.simulation.World;
 import io.lynse.tests.simulation.reshard.ReshardSimulation.Count;
 

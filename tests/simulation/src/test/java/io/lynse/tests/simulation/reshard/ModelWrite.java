@@ -8,9 +8,9 @@ import io.lynse.coordinator.write.Resend;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
-import io.lynse.model.Ids;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.Ids;
 import io.lynse.tests.simulation.World;
 import io.lynse.tests.simulation.reshard.ReshardSimulation.Count;
 

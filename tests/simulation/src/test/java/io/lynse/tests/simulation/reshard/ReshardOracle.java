@@ -1,8 +1,8 @@
 package io.lynse.tests.simulation.reshard;
 
 import io.lynse.metadata.CollectionImage;
-import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.tests.oracle.CollectionHistory;
 import io.lynse.tests.oracle.CollectionHistory.State;
 import io.lynse.tests.oracle.Violation;

@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation.reshard;
 
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.lynse.maintenance.retention.LogSettingsPolicy;
 import io.lynse.maintenance.retention.RetentionClock;
 import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.maintenance.retention.SettingsSurvey;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.tests.simulation.PlantedBug;
 
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.lynse.tests.simulation.retention;
 import io.lynse.maintenance.retention.RetentionClock;
 import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.maintenance.retention.SettingsSurvey;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.lynse.maintenance.retention.RetentionClock;
 import io.lynse.maintenance.retention.SettingsReport;
-import io.lynse.model.LogSettings;
+import io.lynse.model.logs.LogSettings;
 import io.lynse.tests.oracle.Violation;
 import io.lynse.tests.simulation.retention.RetentionSimulation.Count;
 

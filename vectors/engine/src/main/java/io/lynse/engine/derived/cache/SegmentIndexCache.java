@@ -10,8 +10,8 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.model.Deadline;
-import io.lynse.model.UnindexedScans;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.UnindexedScans;
 
 import org.apache.lucene.index.IndexReader.CacheHelper;
 import org.apache.lucene.index.LeafReader;

@@ -6,7 +6,7 @@ import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.CollectionId;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.storage.resource.TaskGroup;
 
 import org.jspecify.annotations.Nullable;

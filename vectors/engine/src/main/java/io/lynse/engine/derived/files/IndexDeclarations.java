@@ -10,12 +10,12 @@ import io.lynse.engine.inverted.field.ValueIndexKey;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
 import io.lynse.engine.inverted.text.TextIndexKey;
-import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionProperties;
-import io.lynse.model.IndexDeclaration;
-import io.lynse.model.IndexProperties;
-import io.lynse.model.ValueOrder;
 import io.lynse.model.change.KeyPath;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.collection.CollectionProperties;
+import io.lynse.model.index.IndexDeclaration;
+import io.lynse.model.index.IndexProperties;
+import io.lynse.model.search.ValueOrder;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

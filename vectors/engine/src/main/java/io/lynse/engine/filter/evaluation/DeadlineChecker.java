@@ -3,7 +3,7 @@ package io.lynse.engine.filter.evaluation;
 import io.lynse.compute.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import java.util.function.LongSupplier;
 

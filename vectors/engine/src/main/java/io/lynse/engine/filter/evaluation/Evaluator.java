@@ -30,8 +30,8 @@ import io.lynse.engine.filter.syntax.Expression.Regexp;
 import io.lynse.engine.filter.syntax.Expression.ValueCount;
 import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.engine.inverted.field.ValueShapes;
-import io.lynse.model.RowId;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ import java.util.function.LongSupplier;
  * @param scope the object at which the paths of typed operators start
  * @param id the row's id, or null if the filter does not use it
  * @param attachments the row's attachments, which may be empty if the filter does not use them
- * @param digest computes the row's {@link io.lynse.model.RowDigest}
+ * @param digest computes the row's {@link io.lynse.model.row.RowDigest}
  * @param deadlineChecker charged for all work that grows with the length of a string or array
  */
 public record Evaluator(

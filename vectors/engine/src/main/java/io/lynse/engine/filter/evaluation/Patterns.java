@@ -3,7 +3,7 @@ package io.lynse.engine.filter.evaluation;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import io.lynse.model.RegexSyntax;
+import io.lynse.model.filter.RegexSyntax;
 
 import org.jspecify.annotations.Nullable;
 

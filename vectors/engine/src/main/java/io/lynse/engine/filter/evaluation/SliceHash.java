@@ -1,7 +1,7 @@
 package io.lynse.engine.filter.evaluation;
 
-import io.lynse.model.RowId;
 import io.lynse.model.filter.UuidSpellings;
+import io.lynse.model.row.RowId;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

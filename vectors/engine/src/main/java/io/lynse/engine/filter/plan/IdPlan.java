@@ -6,7 +6,7 @@ import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;

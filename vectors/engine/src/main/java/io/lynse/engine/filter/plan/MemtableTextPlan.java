@@ -10,7 +10,7 @@ import io.lynse.engine.inverted.postings.InvertedIndex;
 import io.lynse.engine.inverted.postings.MemtablePostings;
 import io.lynse.engine.inverted.postings.WorkTimer;
 import io.lynse.engine.view.MemtableView;
-import io.lynse.model.Deadline;
+import io.lynse.model.request.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.lynse.engine.filter.evaluation.Function;
 import io.lynse.engine.filter.evaluation.TextMatch;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.RegexSyntax;
+import io.lynse.model.filter.RegexSyntax;
 
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.lynse.engine.filter.evaluation.ElementTest;
 import io.lynse.engine.filter.evaluation.Function;
 import io.lynse.engine.filter.evaluation.LikePattern;
 import io.lynse.engine.inverted.field.ElementPath;
-import io.lynse.model.RowId;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +102,7 @@ public sealed interface Expression {
     record InSlice(long index, long total) implements Expression {}
 
     /**
-     * @param digests values of {@link io.lynse.model.RowDigest}
+     * @param digests values of {@link io.lynse.model.row.RowDigest}
      */
     record HasDigest(Set<Object> digests) implements Expression {}
 

@@ -30,7 +30,7 @@ import io.lynse.engine.filter.syntax.Expression.Regexp;
 import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.engine.inverted.field.FieldPath;
 import io.lynse.engine.inverted.field.VectorPresenceKey;
-import io.lynse.model.TypedOperator;
+import io.lynse.model.filter.TypedOperator;
 
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.Token;

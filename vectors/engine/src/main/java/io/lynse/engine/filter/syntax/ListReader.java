@@ -3,8 +3,8 @@ package io.lynse.engine.filter.syntax;
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.filter.evaluation.Numbers;
-import io.lynse.model.FilterOutline;
-import io.lynse.model.FilterOutline.ValueList;
+import io.lynse.model.filter.FilterOutline;
+import io.lynse.model.filter.FilterOutline.ValueList;
 
 import org.jspecify.annotations.Nullable;
 

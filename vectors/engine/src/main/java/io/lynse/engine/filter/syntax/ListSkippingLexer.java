@@ -1,7 +1,7 @@
 package io.lynse.engine.filter.syntax;
 
-import io.lynse.model.Condition;
-import io.lynse.model.FilterOutline.ValueList;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.filter.FilterOutline.ValueList;
 
 import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.Token;

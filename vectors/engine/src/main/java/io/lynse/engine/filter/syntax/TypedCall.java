@@ -16,9 +16,9 @@ import io.lynse.engine.filter.syntax.Expression.Constant;
 import io.lynse.engine.filter.syntax.Expression.NumericString;
 import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.error.LynseException;
-import io.lynse.model.TypedOperator;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.Timestamp;
+import io.lynse.model.filter.TypedOperator;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import io.lynse.engine.derived.cache.BuildMemory;
 import io.lynse.engine.inverted.postings.InvertedIndex;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.segment.PartRows;
-import io.lynse.model.ValueCount;
-import io.lynse.model.ValueOrder;
 import io.lynse.model.field.FieldPicker;
 import io.lynse.model.field.Timestamp;
+import io.lynse.model.search.ValueCount;
+import io.lynse.model.search.ValueOrder;
 
 import org.apache.lucene.util.BytesRefBuilder;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.lynse.engine.inverted.postings;
 import io.lynse.compute.ComputePool;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Deadline;
-import io.lynse.model.SearchProfile;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,11 +8,11 @@ import io.lynse.engine.score.CandidateSource;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
 import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.request.Deadline;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.VectorScorer;
+import io.lynse.model.search.Hits;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.LongHeap;

@@ -15,10 +15,10 @@ import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
-import io.lynse.model.SearchProfile;
 import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.search.Hits;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 

@@ -3,8 +3,8 @@ package io.lynse.engine.inverted.text;
 import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.Hits;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.search.Hits;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 

@@ -1,7 +1,7 @@
 package io.lynse.engine.vector.half;
 
 import io.lynse.engine.vector.StoredElements;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.hnsw.FlatFieldVectorsWriter;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;

@@ -1,10 +1,10 @@
 package io.lynse.engine.vector.hnsw;
 
 import io.lynse.engine.row.RowDocument;
-import io.lynse.model.ElementType;
-import io.lynse.model.Vectors;
 import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.attachment.VectorField;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;

@@ -87,7 +87,10 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
                 problem == null ? other.problem : problem);
     }
 
-    /** Returns a human-readable summary, which {@link io.lynse.model.CollectionPart} parses. */
+    /**
+     * Returns a human-readable summary, which {@link io.lynse.model.collection.CollectionPart}
+     * parses.
+     */
     public String text() {
         return text("");
     }

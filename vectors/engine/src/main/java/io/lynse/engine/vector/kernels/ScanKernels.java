@@ -1,6 +1,6 @@
 package io.lynse.engine.vector.kernels;
 
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 /**
  * The available kernel implementations. The constants are thread-safe, but the kernels that they

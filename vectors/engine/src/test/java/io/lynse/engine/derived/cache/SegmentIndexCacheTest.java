@@ -19,9 +19,9 @@ import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Deadline;
-import io.lynse.model.QueryControl;
 import io.lynse.model.field.Fields;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
 import io.lynse.model.text.TextQuery;
 
 import org.apache.lucene.util.Accountable;

@@ -15,8 +15,8 @@ import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.engine.read.StampIndex;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
-import io.lynse.model.ValueOrder;
 import io.lynse.model.field.Fields;
+import io.lynse.model.search.ValueOrder;
 import io.lynse.model.text.Language;
 
 import org.apache.lucene.index.SegmentReader;

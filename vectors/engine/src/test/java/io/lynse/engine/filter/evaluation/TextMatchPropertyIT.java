@@ -21,10 +21,10 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.ViewPart;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.engine.filter.Filter;
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.FormatLevel;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.RowId;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.v1.EntryType;
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.engine.filter.Filter;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Condition;
-import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.row.RowId;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

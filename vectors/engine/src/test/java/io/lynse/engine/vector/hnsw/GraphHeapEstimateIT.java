@@ -6,9 +6,9 @@ import io.lynse.engine.TestEngine;
 import io.lynse.engine.crash.ChildJvm;
 import io.lynse.engine.vector.hnsw.IndexState.Cause;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
-import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
-import io.lynse.model.Query;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.search.Query;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

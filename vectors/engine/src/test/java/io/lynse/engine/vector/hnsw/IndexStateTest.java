@@ -2,7 +2,7 @@ package io.lynse.engine.vector.hnsw;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.CollectionPart;
+import io.lynse.model.collection.CollectionPart;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

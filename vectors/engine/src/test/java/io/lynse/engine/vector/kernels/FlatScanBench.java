@@ -1,8 +1,8 @@
 package io.lynse.engine.vector.kernels;
 
 import io.lynse.engine.vector.StoredElements;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import jdk.incubator.vector.LongVector;
 

@@ -2,8 +2,8 @@ package io.lynse.engine.vector.kernels;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,7 +1,7 @@
 package io.lynse.engine.vector.kernels;
 
 import io.lynse.engine.vector.StoredElements;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

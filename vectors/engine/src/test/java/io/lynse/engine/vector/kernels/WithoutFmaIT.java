@@ -3,7 +3,7 @@ package io.lynse.engine.vector.kernels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.crash.ChildJvm;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;

@@ -1,6 +1,6 @@
 package io.lynse.tests.architecture.bad.storage;
 
-import io.lynse.model.Vectors;
+import io.lynse.model.row.Vectors;
 
 public final class StorageWithVectors {
     Object see() {

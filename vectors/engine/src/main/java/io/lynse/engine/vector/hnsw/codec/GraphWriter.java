@@ -5,7 +5,7 @@ import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilder;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphSpec;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;
 import org.apache.lucene.codecs.KnnVectorsWriter;

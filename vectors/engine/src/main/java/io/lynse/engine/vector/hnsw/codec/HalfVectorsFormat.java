@@ -2,7 +2,7 @@ package io.lynse.engine.vector.hnsw.codec;
 
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
-import io.lynse.model.ElementType;
+import io.lynse.model.row.ElementType;
 
 import org.jspecify.annotations.Nullable;
 

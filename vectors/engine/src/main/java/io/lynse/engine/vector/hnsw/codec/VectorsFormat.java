@@ -6,9 +6,9 @@ import io.lynse.engine.vector.half.HalfFlatFormat;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphSpec;
-import io.lynse.model.CollectionSpec;
-import io.lynse.model.ElementType;
+import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;

@@ -17,8 +17,8 @@ import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.engine.vector.hnsw.merge.GraphMerge;
 import io.lynse.engine.vector.hnsw.merge.GraphMerges;
-import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;

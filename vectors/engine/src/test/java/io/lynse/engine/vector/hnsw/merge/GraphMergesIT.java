@@ -14,9 +14,9 @@ import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexState.Cause;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
 import io.lynse.engine.vector.hnsw.codec.VectorsFormat;
-import io.lynse.model.ElementType;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
