@@ -183,7 +183,7 @@ public final class Engine implements AutoCloseable {
     /**
      * @param space lets a test simulate a full disk
      */
-    static Engine open(
+    public static Engine open(
             EngineSettings settings,
             LogSettings logSettings,
             FlushObserver observer,
@@ -833,20 +833,20 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Flushes all applied rows to Lucene, without an fsync. */
-    void flush() {
+    public void flush() {
         dataset().collections.all().forEach(Collection::flush);
     }
 
     /** Requests a background flush. */
-    void requestFlush(CollectionId id) {
+    public void requestFlush(CollectionId id) {
         dataset().collections.get(id).requestFlush();
     }
 
-    StoredIndexes storedIndexes(CollectionId id) {
+    public StoredIndexes storedIndexes(CollectionId id) {
         return dataset().collections.get(id).storedIndexes();
     }
 
-    QuantizedVectorCache quantizedCache() {
+    public QuantizedVectorCache quantizedCache() {
         return resources.quantizedVectors;
     }
 }

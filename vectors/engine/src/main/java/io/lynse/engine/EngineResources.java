@@ -49,16 +49,16 @@ public final class EngineResources implements AutoCloseable {
     final QuantizedVectorCache quantizedVectors;
 
     /** Counts the rows that scoring requests have read and scored. */
-    final LongAdder scoredRows = new LongAdder();
+    public final LongAdder scoredRows = new LongAdder();
 
     final ScanKernels kernels;
     final Searcher searcher;
     final ApproximateIndexes approximateIndexes;
     final NamedVectorSearcher namedVectors;
-    final SegmentIndexCache segmentIndexes;
+    public final SegmentIndexCache segmentIndexes;
     final SegmentIndexCache codeIndexes;
-    final FilterCache filters;
-    final FilterCodeCache filterCodes =
+    public final FilterCache filters;
+    public final FilterCodeCache filterCodes =
             new FilterCodeCache(MemoryPlan.ofThisProcess().bytesMax(MemoryUse.FILTER_CODE_CACHE));
     final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds;
@@ -99,7 +99,8 @@ public final class EngineResources implements AutoCloseable {
         this(settings, observer, settings.indexMemory().codeIndexBytes());
     }
 
-    EngineResources(EngineSettings settings, FlushObserver observer, long codeIndexBytesMax) {
+    public EngineResources(
+            EngineSettings settings, FlushObserver observer, long codeIndexBytesMax) {
         this(settings, observer, codeIndexBytesMax, IndexDeclaration.Decoder.NONE);
     }
 

@@ -26,7 +26,7 @@ public record IndexMemory(
         return defaults(MemoryPlan.ofThisProcess());
     }
 
-    static IndexMemory defaults(MemoryPlan plan) {
+    public static IndexMemory defaults(MemoryPlan plan) {
         return new IndexMemory(
                 plan.bytesMax(MemoryUse.OFF_HEAP_LOADED_GRAPHS),
                 plan.bytesMax(MemoryUse.OFF_HEAP_GRAPH_BUILDS),

@@ -25,11 +25,11 @@ import java.util.stream.IntStream;
  * flush and for disk reads. It does not use the compute pool, because a write must not wait for
  * queries. Thread-safe.
  */
-final class RewritePreparer {
+public final class RewritePreparer {
     private static final Logger log = LoggerFactory.getLogger(RewritePreparer.class);
 
     /** Fewer rows delay other writes too little to be worth reading twice. */
-    static final int ROWS_MIN = 32;
+    public static final int ROWS_MIN = 32;
 
     private final OpenCollections collections;
 

@@ -19,15 +19,15 @@ import java.util.stream.IntStream;
  * @param groundTruth for each query, the 100 nearest rows by inner product, best first, with ties
  *     ordered by row
  */
-record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
+public record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
 
-    static final int DIMENSION = 384;
+    public static final int DIMENSION = 384;
 
     private static final Path REPOSITORY = Path.of("../..");
     private static final int GROUND_TRUTH_K = 100;
 
     /** Returns the 5,000-row sample, which is in the repository. */
-    static EmbeddingSet sample() throws IOException {
+    public static EmbeddingSet sample() throws IOException {
         return read(REPOSITORY.resolve("samples/debian-packages"));
     }
 
@@ -35,7 +35,7 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
      * Returns the full set of about 61,000 rows from the directory in {@code EMBEDDING_SET}. Skips
      * the test if that variable is not set. The sample's README has the recipe for the set.
      */
-    static EmbeddingSet full() throws IOException {
+    public static EmbeddingSet full() throws IOException {
         String directory = System.getenv().getOrDefault("EMBEDDING_SET", "");
         assumeTrue(!directory.isEmpty(), "EMBEDDING_SET is not set");
         return read(REPOSITORY.resolve(directory));
@@ -61,7 +61,7 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
     }
 
     /** Returns the base rows from {@code from} (inclusive) to {@code to} (exclusive). */
-    Vectors rows(int from, int to) {
+    public Vectors rows(int from, int to) {
         return new Vectors(
                 to - from,
                 DIMENSION,
@@ -70,7 +70,7 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
     }
 
     /** Counts the top k found ids that are among the top k expected ids. */
-    static long overlap(Ids found, Ids expected, int k) {
+    public static long overlap(Ids found, Ids expected, int k) {
         return IntStream.range(0, Math.min(k, found.size()))
                 .filter(
                         i ->
@@ -79,7 +79,7 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
                 .count();
     }
 
-    Ids nearest(int query, int k) {
+    public Ids nearest(int query, int k) {
         return Ids.of(IntStream.of(groundTruth[query]).limit(k).asLongStream().toArray());
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * automatically when anything waits for the flush: an entry that needs memtable capacity, a
  * checkpoint, or shutdown.
  */
-final class FlushGate implements FlushObserver {
+public final class FlushGate implements FlushObserver {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -24,13 +24,13 @@ final class FlushGate implements FlushObserver {
     private @Nullable FlushPhase closedAt;
     private boolean held;
 
-    synchronized void open() {
+    public synchronized void open() {
         closedAt = null;
         notifyAll();
     }
 
     /** Returns whether a flush is paused at this gate. */
-    synchronized boolean isHolding() {
+    public synchronized boolean isHolding() {
         return held;
     }
 
@@ -40,7 +40,7 @@ final class FlushGate implements FlushObserver {
      * @param change writes a row to the memtable, so that there is something to flush
      * @param requestFlush requests a flush
      */
-    void hold(FlushPhase phase, Runnable change, Runnable requestFlush) {
+    public void hold(FlushPhase phase, Runnable change, Runnable requestFlush) {
         var polls = new AtomicInteger();
         await().atMost(TIMEOUT)
                 .pollInSameThread()

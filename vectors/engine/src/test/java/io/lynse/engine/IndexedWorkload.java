@@ -40,9 +40,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Random writes that form large segments, and reads that use every kind of index file. */
-final class IndexedWorkload {
+public final class IndexedWorkload {
 
-    static final int BATCH_ROWS = 500;
+    public static final int BATCH_ROWS = 500;
 
     private static final int IDS = 5_000;
     private static final Deadline DEADLINE = Deadline.after(Duration.ofHours(1));
@@ -51,7 +51,7 @@ final class IndexedWorkload {
     private static final String PADDING = "-".repeat(2_200);
 
     /** The sparse index needs no declaration. */
-    static final Set<PostingsKey<?>> KEYS =
+    public static final Set<PostingsKey<?>> KEYS =
             Stream.<Set<PostingsKey<?>>>of(
                             FilterIndexes.forValues(ElementPath.ofText("n")),
                             FilterIndexes.forValues(ElementPath.ofText("meta.tags")),
@@ -72,7 +72,7 @@ final class IndexedWorkload {
     private final CollectionId id;
     private final Random random;
 
-    IndexedWorkload(TestEngine test, CollectionId id, long seed) {
+    public IndexedWorkload(TestEngine test, CollectionId id, long seed) {
         this.test = test;
         this.id = id;
         random = new Random(seed);
@@ -93,7 +93,7 @@ final class IndexedWorkload {
         }
     }
 
-    void write(int firstId, int count) {
+    public void write(int firstId, int count) {
         Ids ids = Ids.range(firstId, count);
         var fields = new ArrayList<@Nullable Fields>();
         var vectors = new float[count][];
@@ -109,7 +109,7 @@ final class IndexedWorkload {
     }
 
     /** Leaves replacements and changes of tombstones in the memtable. */
-    void change() {
+    public void change() {
         if (random.nextInt(5) == 0) test.compact(id);
         if (random.nextInt(4) == 0) test.engine().checkpoint();
         write(random.nextInt(IDS), random.nextInt(3) == 0 ? 10 : BATCH_ROWS);
@@ -118,7 +118,7 @@ final class IndexedWorkload {
     }
 
     /** Returns the answers by their requests, which depend only on the seed. */
-    static Map<String, Object> answers(Engine engine, CollectionId id, long seed) {
+    public static Map<String, Object> answers(Engine engine, CollectionId id, long seed) {
         var random = new Random(seed);
         var answers = new TreeMap<String, Object>();
         RequestMemory memory = RequestMemory.unbounded();

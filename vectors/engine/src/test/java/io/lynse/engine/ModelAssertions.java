@@ -13,11 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Asserts that the engine's results match the reference model bit for bit. */
-final class ModelAssertions {
+public final class ModelAssertions {
 
     private ModelAssertions() {}
 
-    static void assertMatches(
+    public static void assertMatches(
             Hits hits, NaiveCollection model, Metric metric, float[] query, Query.Options options) {
         record Scored(NaiveCollection.Row row, float score) {}
         List<Scored> expected =
@@ -51,7 +51,7 @@ final class ModelAssertions {
     }
 
     /** Compares rows including their vectors and fields. */
-    static void assertMatches(Rows rows, List<NaiveCollection.Row> expected) {
+    public static void assertMatches(Rows rows, List<NaiveCollection.Row> expected) {
         assertThat(rows.vectors().count()).isEqualTo(expected.size());
         assertThat(rows.ids().toList())
                 .isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
@@ -78,7 +78,7 @@ final class ModelAssertions {
     /**
      * Computes a metric directly from its definition, independently of the engine's implementation.
      */
-    static float score(Metric metric, float[] a, float[] b) {
+    public static float score(Metric metric, float[] a, float[] b) {
         double products = 0;
         double squaresA = 0;
         double squaresB = 0;

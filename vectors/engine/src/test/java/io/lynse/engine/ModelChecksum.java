@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
  * Compares the row checksum of the reference model with the one that the engine reports for a
  * checksum entry.
  */
-final class ModelChecksum {
+public final class ModelChecksum {
 
     private ModelChecksum() {}
 
-    static void assertMatches(Engine engine, CollectionId id, NaiveCollection model) {
+    public static void assertMatches(Engine engine, CollectionId id, NaiveCollection model) {
         assertThat(reportedBy(engine).collections()).containsEntry(id, of(model));
     }
 
-    static StateChecksum reportedBy(Engine engine) {
+    public static StateChecksum reportedBy(Engine engine) {
         var reported = new CompletableFuture<StateChecksum>();
         ReplicatedLog log = engine.log();
         log.setChecksumListener((lsn, sum) -> reported.complete(sum));

@@ -25,25 +25,25 @@ import java.util.Map;
 import java.util.Objects;
 
 /** The reference model of the attachments of a {@link NaiveCollection}. */
-final class NaiveAttachments {
+public final class NaiveAttachments {
 
     private final Map<RowId, RowAttachments> byId = new HashMap<>();
 
-    NaiveAttachments copy() {
+    public NaiveAttachments copy() {
         var copy = new NaiveAttachments();
         copy.byId.putAll(byId);
         return copy;
     }
 
-    RowAttachments of(RowId id) {
+    public RowAttachments of(RowId id) {
         return byId.getOrDefault(id, RowAttachments.NONE);
     }
 
-    void setSparse(RowId id, SparseVector vector) {
+    public void setSparse(RowId id, SparseVector vector) {
         byId.put(id, new RowAttachments(vector, of(id).named()));
     }
 
-    void addNamed(RowId id, VectorField field, float[] vector) {
+    public void addNamed(RowId id, VectorField field, float[] vector) {
         var named = new HashMap<>(of(id).named());
         boolean rounded = field.elementType() == ElementType.FLOAT16;
         named.put(field.name(), rounded ? RandomRows.toFloat16(vector).row(0) : vector);
@@ -51,12 +51,12 @@ final class NaiveAttachments {
     }
 
     /** Drops the attachments of the rows that a compaction removed. */
-    void retainRowsOf(NaiveCollection collection) {
+    public void retainRowsOf(NaiveCollection collection) {
         byId.keySet().retainAll(collection.rows.keySet());
     }
 
     /** Returns the rows that have a vector in the field, with that vector as their main one. */
-    NaiveCollection project(NaiveCollection collection, String field) {
+    public NaiveCollection project(NaiveCollection collection, String field) {
         var projected = new NaiveCollection();
         for (NaiveCollection.Row row : collection.live()) {
             float[] vector = of(row.id()).named().get(field);
@@ -65,7 +65,7 @@ final class NaiveAttachments {
         return projected;
     }
 
-    RowChecksum checksum(NaiveCollection collection, List<VectorField> fields) {
+    public RowChecksum checksum(NaiveCollection collection, List<VectorField> fields) {
         long sum = 0;
         for (NaiveCollection.Row row : collection.rows.values()) {
             EncodedAttachments encoded = EncodedAttachments.NONE.withSparse(of(row.id()).sparse());
@@ -91,7 +91,7 @@ final class NaiveAttachments {
     }
 
     /** Compares the attachments of every stored row of the view. */
-    void assertMatches(ReadView view) throws IOException {
+    public void assertMatches(ReadView view) throws IOException {
         for (ViewPart part : view.parts()) {
             PartRows rows = part.rows();
             for (int row = 0; row < part.size(); row++) {

@@ -38,7 +38,7 @@ public final class NaiveCollection {
     public boolean holdsTextIds;
 
     /** Returns an independent copy of the rows, without attachments and blobs. */
-    NaiveCollection copy() {
+    public NaiveCollection copy() {
         var copy = new NaiveCollection();
         copy.rows.putAll(rows);
         copy.withoutMain.addAll(withoutMain);

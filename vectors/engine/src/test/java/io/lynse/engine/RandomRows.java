@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** Generates random vectors, fields and ids. */
-final class RandomRows {
+public final class RandomRows {
 
     private RandomRows() {}
 
@@ -23,7 +23,7 @@ final class RandomRows {
      * Returns a vector of multiples of 1/8, so that ties are frequent. Some components have an
      * offset too small for float16. Every sum is exact in double, in any order.
      */
-    static float[] vector(Random random, int dimension) {
+    public static float[] vector(Random random, int dimension) {
         var vector = new float[dimension];
         for (int i = 0; i < dimension; i++) {
             vector[i] = (random.nextInt(33) - 16) / 8f;
@@ -33,7 +33,7 @@ final class RandomRows {
     }
 
     /** Rounds and packs rows as a client that sends float16 does. */
-    static Vectors toFloat16(float[]... rows) {
+    public static Vectors toFloat16(float[]... rows) {
         var data =
                 ByteBuffer.allocate(rows.length * rows[0].length * Short.BYTES)
                         .order(ByteOrder.LITTLE_ENDIAN);
@@ -43,7 +43,7 @@ final class RandomRows {
         return new Vectors(rows.length, rows[0].length, ElementType.FLOAT16, data.flip());
     }
 
-    static Fields fields(Random random) {
+    public static Fields fields(Random random) {
         return switch (random.nextInt(4)) {
             case 0 -> Fields.EMPTY;
             case 1 -> Fields.of(Map.of("n", random.nextLong()));
@@ -60,7 +60,7 @@ final class RandomRows {
      * Returns up to eleven distinct integer and string ids in random order. Most come from a pool
      * of a few hundred, so they recur.
      */
-    static List<RowId> distinctIds(Random random) {
+    public static List<RowId> distinctIds(Random random) {
         var ids = new HashSet<RowId>();
         int count = random.nextInt(12);
         while (ids.size() < count) {

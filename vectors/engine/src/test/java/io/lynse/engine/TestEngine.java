@@ -177,7 +177,7 @@ public final class TestEngine implements AutoCloseable {
         return Wire.writeRows(id, batch, clock.next(), writeId().toByteArray());
     }
 
-    static ByteString writeId() {
+    public static ByteString writeId() {
         UUID id = UUID.randomUUID();
         return new WriteId(id.getMostSignificantBits(), id.getLeastSignificantBits()).toBytes();
     }
@@ -215,12 +215,12 @@ public final class TestEngine implements AutoCloseable {
                         .build());
     }
 
-    static RequestId requestId() {
+    public static RequestId requestId() {
         return new RequestId(writeId().toByteArray(), 0);
     }
 
     /** Applies a change to the engine and to the model, and asserts that their results agree. */
-    void change(CollectionId id, NaiveCollection model, AttachmentChange change) {
+    public void change(CollectionId id, NaiveCollection model, AttachmentChange change) {
         change.verify(model, send(change.type(), change.message(id, requestId())).join().result());
     }
 

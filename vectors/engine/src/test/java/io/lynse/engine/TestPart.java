@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.lynse.engine.changes.LiveCopy;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionName;
@@ -41,22 +42,22 @@ import java.util.TreeMap;
 /**
  * One generation of the collection {@code db/c} in a test engine, with the calls of a resharding.
  */
-record TestPart(TestEngine node, CollectionId id) {
-    static final CollectionName NAME = new CollectionName("db", "c");
+public record TestPart(TestEngine node, CollectionId id) {
+    public static final CollectionName NAME = new CollectionName("db", "c");
 
     /** Creates a generation that receives the copies of a version. */
-    static TestPart receiving(TestEngine node, long id, ElementType elements, long version) {
+    public static TestPart receiving(TestEngine node, long id, ElementType elements, long version) {
         node.createDatabase(NAME.database());
         var part = new TestPart(node, new CollectionId(id));
         part.create(elements, Mode.RECEIVING, version);
         return part;
     }
 
-    Engine engine() {
+    public Engine engine() {
         return node.engine();
     }
 
-    void create(ElementType elements, Mode mode, long version) {
+    public void create(ElementType elements, Mode mode, long version) {
         var create =
                 CreateCollection.newBuilder()
                         .setDatabase(NAME.database())
@@ -65,7 +66,7 @@ record TestPart(TestEngine node, CollectionId id) {
         node.apply(EntryType.SET_ACCESS, accessEntry(mode, version).setCreate(create).build());
     }
 
-    void setAccess(Mode mode, long version) {
+    public void setAccess(Mode mode, long version) {
         node.apply(EntryType.SET_ACCESS, accessEntry(mode, version).build());
     }
 
@@ -75,17 +76,17 @@ record TestPart(TestEngine node, CollectionId id) {
                 .setAccess(ReshardWire.message(new CollectionAccess(mode, version)));
     }
 
-    ChangedKeys changes(ChangeCursor cursor) {
+    public ChangedKeys changes(ChangeCursor cursor) {
         return engine().generations().changes(id, cursor, deadline());
     }
 
-    KeyHashes page(KeyKind kind, @Nullable RowId after, int limit) {
+    public KeyHashes page(KeyKind kind, @Nullable RowId after, int limit) {
         return engine().generations()
                 .hashes(id, kind, after, limit, RequestMemory.unbounded(), deadline());
     }
 
     /** Lists all keys in pages, and asserts that they ascend. */
-    SortedMap<RowId, Long> hashes(KeyKind kind, int limit) {
+    public SortedMap<RowId, Long> hashes(KeyKind kind, int limit) {
         var all = new TreeMap<RowId, Long>(RowId.ORDER);
         while (true) {
             KeyHashes page = page(kind, all.isEmpty() ? null : all.lastKey(), limit);
@@ -98,16 +99,16 @@ record TestPart(TestEngine node, CollectionId id) {
         }
     }
 
-    ContentChecksum checksum() {
+    public ContentChecksum checksum() {
         return engine().generations().checksum(id, RequestMemory.unbounded(), deadline());
     }
 
-    KeyContents export(KeyKind kind, List<RowId> keys, long bytesMax) {
+    public KeyContents export(KeyKind kind, List<RowId> keys, long bytesMax) {
         return engine().generations()
                 .export(id, kind, keys, bytesMax, RequestMemory.unbounded(), deadline());
     }
 
-    CopyKeys copyEntry(KeyContents contents, UsedIds used, long version) {
+    public CopyKeys copyEntry(KeyContents contents, UsedIds used, long version) {
         BulkMessage entry =
                 ReshardWire.copyEntry(id, version, contents, used, TestEngine.requestId());
         ByteBuffer bytes = ByteBuffer.allocate((int) entry.size());
@@ -120,7 +121,8 @@ record TestPart(TestEngine node, CollectionId id) {
     }
 
     /** Copies keys to another part, in entries of about {@code bytesMax}. */
-    void copyTo(TestPart target, KeyKind kind, List<RowId> keys, long version, long bytesMax) {
+    public void copyTo(
+            TestPart target, KeyKind kind, List<RowId> keys, long version, long bytesMax) {
         UsedIds used = UsedIds.of(List.of(engine().generations().stats(id)));
         for (int done = 0; done < keys.size(); ) {
             KeyContents contents = export(kind, keys.subList(done, keys.size()), bytesMax);
@@ -131,7 +133,7 @@ record TestPart(TestEngine node, CollectionId id) {
     }
 
     /** Writes the catalog file, but not the files of the collections, which then lag behind it. */
-    void writeCatalogOnly() {
+    public void writeCatalogOnly() {
         CollectionId passing = node.create("passing");
         node.drop(passing);
         Path directory = engine().directory().resolve("collections/" + passing);
@@ -141,12 +143,12 @@ record TestPart(TestEngine node, CollectionId id) {
     }
 
     /** Opens what a crash would leave of this part's node. The caller must close the node. */
-    TestPart afterCrash(Path copy) {
+    public TestPart afterCrash(Path copy) {
         LiveCopy.of(engine().directory(), copy);
         return new TestPart(new TestEngine(copy), id);
     }
 
-    static Deadline deadline() {
+    public static Deadline deadline() {
         return Deadline.after(Duration.ofMinutes(5));
     }
 }

@@ -67,7 +67,7 @@ public final class LiveRoutes {
     }
 
     /** The invalid count makes a live tail fail instead of streaming. */
-    static boolean serves(Server server, String method, String path) throws IOException {
+    public static boolean serves(Server server, String method, String path) throws IOException {
         String target = path.replaceAll("\\{\\w+}", "x") + "?count=invalid";
         ApiResponse response = server.api().send(method, target, Map.of(), new byte[0]);
         return response.status() != 404;

@@ -150,7 +150,7 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
         return equalNode(config, directory, host, port, Map.of());
     }
 
-    static Server equalNode(
+    public static Server equalNode(
             Path config, Path directory, String host, int port, Map<String, ?> properties) {
         var started = new AtomicReference<ConfigurableApplicationContext>();
         var listener =

@@ -11,8 +11,8 @@ import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
-import io.lynse.tests.inprocess.RowModel;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.vectors.RowModel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,9 +7,9 @@ import ch.qos.logback.classic.Logger;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.LiveCopy;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.catalog.BlobCompanion;
+import io.lynse.engine.changes.LiveCopy;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.collection.CollectionId;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.LiveCopy;
-import io.lynse.engine.SnapshotTransfers;
 import io.lynse.engine.TestEngine;
+import io.lynse.engine.changes.LiveCopy;
+import io.lynse.engine.transfer.SnapshotTransfers;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.collection.CollectionId;

@@ -1,0 +1,404 @@
+package io.lynse.engine.derived.files;
+
+import static io.lynse.engine.IndexedWorkload.BATCH_ROWS;
+import static io.lynse.engine.IndexedWorkload.KEYS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.engine.EngineResources;
+import io.lynse.engine.EngineSettings;
+import io.lynse.engine.IndexMemory;
+import io.lynse.engine.IndexedWorkload;
+import io.lynse.engine.TestEngine;
+import io.lynse.engine.crash.ChildJvm;
+import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.inverted.field.FieldIndexKey;
+import io.lynse.engine.inverted.field.FieldPath;
+import io.lynse.engine.inverted.postings.IndexFile;
+import io.lynse.engine.read.StampIndex;
+import io.lynse.engine.vector.hnsw.SidecarDirectory;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.Ids;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
+import io.lynse.storage.log.LogSettings;
+
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.store.MMapDirectory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/** Tests the lifetime of index files. {@code -Dlynse.seed=N} selects the workload. */
+class IndexFilesIT {
+
+    private static final long SEED = Long.getLong("lynse.seed", 1);
+    private static final int INDEXES = KEYS.size() + 1;
+
+    private enum Fault {
+        MISSING,
+        TRUNCATED,
+        FLIPPED_BIT,
+        OTHER_VERSION,
+        OTHER_FILE
+    }
+
+    private static final class AdjustableDisk implements DiskSpace {
+        volatile long freeBytes;
+
+        @Override
+        public long freeBytes() {
+            return freeBytes;
+        }
+
+        @Override
+        public long totalBytes() {
+            return 1L << 40;
+        }
+    }
+
+    @TempDir Path directory;
+
+    private final Random random = new Random(SEED);
+    private EngineSettings settings;
+    private EngineResources resources;
+    private TestEngine test;
+    private CollectionId id;
+
+    @BeforeEach
+    void open() {
+        settings =
+                EngineSettings.builder(directory.resolve("node"))
+                        .flushThresholds(
+                                new FlushThresholds(
+                                        100_000, 48 << 20, Long.MAX_VALUE, Duration.ofHours(1)))
+                        .checkpointInterval(Duration.ofHours(1))
+                        .build();
+        resources = new EngineResources(settings);
+        test = new TestEngine(settings, resources);
+        id = test.create("rows");
+    }
+
+    @AfterEach
+    void close() {
+        test.close();
+        resources.close();
+    }
+
+    @Test
+    void answersEqualThoseOfAScanThroughUpdatesMergesKillsAndFaults() throws Exception {
+        indexes().declare(KEYS);
+        writeSegments(8);
+        for (int round = 0; round < 4; round++) {
+            // The first rounds have flat merges, and the later ones graph merges.
+            if (round == 2) test.setIndex(id, "HNSW-L2", 4, 8);
+            test.close();
+            killDuringAFlush();
+            List<Path> files = indexFiles();
+            Collections.shuffle(files, random);
+            for (Fault fault : Fault.values()) inject(fault, files.removeLast(), files.getFirst());
+
+            test = new TestEngine(settings, resources);
+            indexes().declare(KEYS);
+            long seed = random.nextLong();
+            Map<String, Object> duringRepair = answers(seed);
+            assertSameAnswers(indexedAnswers(seed), duringRepair, round);
+
+            var workload = new IndexedWorkload(test, id, seed);
+            for (int i = 0; i < 3; i++) {
+                test.engine().flush();
+                workload.change();
+            }
+            assertSameAnswers(indexedAnswers(seed), scannedAnswers(seed), round);
+        }
+    }
+
+    @Test
+    void aRowIsAnalyzedOnceAcrossFlushesMergesAndRestarts() throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(5);
+        assertThat(indexes().isComplete()).isTrue();
+        test.setDeleted(id, Ids.range(450, 100), true);
+        test.compact(id);
+        Map<String, Object> expected = answers(SEED);
+
+        test.setIndex(id, "HNSW-L2", 4, 8);
+        test.engine().indexBuilt(id).join();
+
+        assertThat(answers(SEED)).isEqualTo(expected);
+        assertThat(resources.segmentIndexes.scannedRows()).isZero();
+        assertThat(resources.segmentIndexes.bytes()).isZero();
+        assertThat(indexes().analyzedRows()).isEqualTo(5L * BATCH_ROWS * INDEXES);
+
+        test.reopen();
+
+        assertThat(indexedAnswers(SEED)).isEqualTo(expected);
+        assertThat(indexes().analyzedRows()).isZero();
+        assertThat(indexFiles()).hasSize(INDEXES);
+    }
+
+    @Test
+    void onlyRepeatedQueriesGetAnUndeclaredIndex() throws IOException {
+        writeSegments(1);
+
+        count("n = 1");
+        await().until(indexes()::isComplete);
+        assertThat(indexFiles()).as("the sparse index").hasSize(1);
+
+        count("n = 2");
+        await().until(indexes()::isComplete);
+        count("n = 3");
+        assertThat(indexFiles()).hasSize(2);
+        assertThat(resources.segmentIndexes.scannedRows()).isEqualTo(2L * BATCH_ROWS);
+    }
+
+    @Test
+    void aFewLargeRowsGetAnIndexToo() throws IOException {
+        Fields large = Fields.of(Map.of("n", 1, "text", "word ".repeat(250_000)));
+        test.add(id, Ids.range(0, 1), List.of(large), new float[] {1});
+        test.engine().flush();
+
+        count("n = 1");
+        count("n = 2");
+
+        await().until(indexes()::isComplete);
+        assertThat(indexFiles()).hasSize(1);
+    }
+
+    @Test
+    void removingADeclarationDeletesItsFiles() throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(1);
+        assertThat(indexFiles()).hasSize(INDEXES);
+
+        indexes().declare(Set.of());
+
+        await().until(() -> indexFiles().size() == 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MISSING", "TRUNCATED", "FLIPPED_BIT"})
+    void aScrubRebuildsFilesThatBecomeUnusableWhileMapped(Fault fault) throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(1);
+        Map<String, Object> expected = answers(SEED);
+        for (Path file : indexFiles()) inject(fault, file, file);
+
+        indexes().verify(_ -> true);
+
+        assertThat(indexedAnswers(SEED)).isEqualTo(expected);
+        assertThat(indexes().analyzedRows()).isEqualTo(2L * BATCH_ROWS * INDEXES);
+    }
+
+    @Test
+    void aMergeDoesNotCopyCorruptPostings() throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(5);
+        Map<String, Object> expected = answers(SEED);
+        for (Path file : indexFiles()) Files.write(file, new byte[400], StandardOpenOption.WRITE);
+
+        test.setIndex(id, "HNSW-L2", 4, 8);
+        test.engine().indexBuilt(id).join();
+
+        assertThat(indexedAnswers(SEED)).isEqualTo(expected);
+    }
+
+    @Test
+    void aFullDiskIsReportedAndOnlyDelaysTheIndexes() {
+        writeSegments(2);
+        Map<String, Object> expected = answers(SEED);
+        test.close();
+        var disk = new AdjustableDisk();
+        test = new TestEngine(settings, LogSettings.DEFAULT, FlushObserver.NONE, disk);
+
+        indexes().declare(Set.of(new FieldIndexKey(FieldPath.of("padding"))));
+
+        await().until(() -> test.engine().indexProgress(id).problem() != null);
+        assertThat(answers(SEED)).isEqualTo(expected);
+        disk.freeBytes = disk.totalBytes();
+        await().until(indexes()::isComplete);
+        assertThat(test.engine().indexProgress(id).problem()).isNull();
+    }
+
+    @Test
+    void anUndeclaredIndexYieldsToALowDiskWithoutAProblem() throws IOException {
+        writeSegments(1);
+        test.close();
+        var disk = new AdjustableDisk();
+        disk.freeBytes = Watermarks.of(disk.totalBytes()).softFreeBytes();
+        test = new TestEngine(settings, LogSettings.DEFAULT, FlushObserver.NONE, disk);
+        indexes().declare(Set.of(StampIndex.KEY));
+        await().until(indexes()::isComplete);
+
+        count("n = 1");
+        count("n = 2");
+
+        await().until(() -> test.engine().indexReport(id).equals("exact"));
+        assertThat(indexFiles()).as("the sparse index and the declared one").hasSize(2);
+    }
+
+    /** An earlier release shows the files to Lucene, as this writer does. */
+    @Test
+    void luceneDeletesTheFilesAfterARollback() throws IOException {
+        writeSegments(1);
+        test.close();
+        try (var files = new MMapDirectory(indexFiles().getFirst().getParent());
+                var writer =
+                        new IndexWriter(files, new IndexWriterConfig().setCommitOnClose(false))) {
+            assertThat(writer.getDocStats().numDocs).isEqualTo(BATCH_ROWS);
+        }
+        assertThat(indexFiles()).isEmpty();
+
+        test = new TestEngine(settings, resources);
+
+        await().until(indexes()::isComplete);
+        assertThat(indexFiles()).hasSize(1);
+    }
+
+    private static void assertSameAnswers(
+            Map<String, Object> actual, Map<String, Object> expected, int round) {
+        expected.forEach(
+                (request, answer) ->
+                        assertThat(actual.get(request))
+                                .as("seed %d, round %d: %s", SEED, round, request)
+                                .isEqualTo(answer));
+    }
+
+    private StoredIndexes indexes() {
+        return test.engine().storedIndexes(id);
+    }
+
+    private void writeSegments(int count) {
+        var workload = new IndexedWorkload(test, id, SEED);
+        for (int i = 0; i < count; i++) {
+            workload.write(i * BATCH_ROWS, BATCH_ROWS);
+            test.engine().flush();
+        }
+    }
+
+    private void count(String filter) {
+        var scope = new RowScope(new Condition(filter), RowScope.Tombstones.EXCLUDE);
+        test.engine()
+                .count(id, scope, RequestMemory.unbounded(), Deadline.after(Duration.ofHours(1)));
+    }
+
+    private Map<String, Object> answers(long seed) {
+        resources.filters.clear();
+        return IndexedWorkload.answers(test.engine(), id, seed);
+    }
+
+    /** Returns answers for which no large segment was scanned. */
+    private Map<String, Object> indexedAnswers(long seed) {
+        // A merge that began before a declaration can still publish a segment without that index.
+        for (int attempt = 0; attempt < 5; attempt++) {
+            await().until(indexes()::isComplete);
+            long scanned = resources.segmentIndexes.scannedRows();
+            Map<String, Object> answers = answers(seed);
+            if (resources.segmentIndexes.scannedRows() == scanned) return answers;
+        }
+        throw new AssertionError("queries scan although the indexes are complete");
+    }
+
+    /** Asks a copy of the data that has neither disk space nor memory for an index. */
+    private Map<String, Object> scannedAnswers(long seed) throws IOException {
+        test.close();
+        Path copy = directory.resolve("copy" + seed);
+        try (Stream<Path> files = Files.walk(settings.directory())) {
+            for (Path file : files.filter(each -> !isIndexFile(each)).toList())
+                Files.copy(file, copy.resolve(settings.directory().relativize(file)));
+        }
+        test = new TestEngine(settings, resources);
+        var unindexed =
+                EngineSettings.builder(copy)
+                        .indexMemory(new IndexMemory(1 << 30, 1 << 30, 0, 0))
+                        .build();
+        try (var scan =
+                new TestEngine(
+                        unindexed, LogSettings.DEFAULT, FlushObserver.NONE, new AdjustableDisk())) {
+            Map<String, Object> answers = IndexedWorkload.answers(scan.engine(), id, seed);
+            assertThat(scan.engine().storedIndexes(id).analyzedRows()).isZero();
+            return answers;
+        }
+    }
+
+    private void killDuringAFlush() throws Exception {
+        Process child =
+                ChildJvm.start(
+                        IndexedWorkload.class,
+                        512,
+                        settings.directory().toString(),
+                        Long.toString(id.value()),
+                        Long.toString(random.nextLong()));
+        try (BufferedReader out = child.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(out.lines().filter("@flushing"::equals).skip(random.nextInt(4)).findFirst())
+                    .isPresent();
+            Set<Path> before = Set.copyOf(indexFiles());
+            await().pollInterval(Duration.ofMillis(1))
+                    .until(() -> !before.containsAll(indexFiles()));
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+    }
+
+    private void inject(Fault fault, Path file, Path other) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        if (bytes.length < Long.BYTES) return; // The kill has already truncated it.
+        switch (fault) {
+            case MISSING -> Files.delete(file);
+            case TRUNCATED -> Files.write(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+            case OTHER_FILE -> Files.write(file, Files.readAllBytes(other));
+            case FLIPPED_BIT -> {
+                bytes[random.nextInt(bytes.length)] ^= 4;
+                Files.write(file, bytes);
+            }
+            case OTHER_VERSION -> {
+                Arrays.fill(bytes, 0, bytes.length / 4, (byte) 0);
+                ByteBuffer content = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+                content.putInt(bytes.length - Long.BYTES, IndexFile.VERSION + 1);
+                var checksum = new CRC32();
+                checksum.update(bytes, 0, bytes.length - Integer.BYTES);
+                content.putInt(bytes.length - Integer.BYTES, (int) checksum.getValue());
+                Files.write(file, bytes);
+            }
+        }
+    }
+
+    private List<Path> indexFiles() throws IOException {
+        try (Stream<Path> files = Files.list(settings.directory().resolve("collections/" + id))) {
+            return new ArrayList<>(files.filter(IndexFilesIT::isIndexFile).sorted().toList());
+        }
+    }
+
+    private static boolean isIndexFile(Path file) {
+        return file.toString().endsWith(SidecarDirectory.INDEX_SUFFIX);
+    }
+}
