@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 
-import java.io.IOException;
 import java.util.Map;
 
 /**
@@ -18,11 +17,10 @@ final class FullMetadata {
     private FullMetadata() {}
 
     /** Leaves about 60 KiB for the collections of the runs. */
-    static void fill(Api api) throws IOException {
-        api.callWithRetry("/create_database", Map.of("database_name", DATABASE));
+    static void fill(Api api) {
+        assertThat(post(api, "/create_database", Map.of("database_name", DATABASE))).isEqualTo(200);
         for (int i = 0; i < 32; i++) {
-            api.callWithRetry(
-                    "/required_collection",
+            var collection =
                     Map.of(
                             "database_name",
                             DATABASE,
@@ -33,7 +31,8 @@ final class FullMetadata {
                             "description",
                             TEXT,
                             "properties",
-                            Map.of("notes", TEXT)));
+                            Map.of("notes", TEXT));
+            assertThat(post(api, "/required_collection", collection)).isEqualTo(200);
         }
         var excess =
                 Map.of(
@@ -45,10 +44,13 @@ final class FullMetadata {
                         2,
                         "description",
                         TEXT);
-        int status =
-                await().until(
-                                () -> api.post("/required_collection", excess).status(),
-                                code -> code < 500);
-        assertThat(status).as("a collection beyond the limit").isEqualTo(400);
+        assertThat(post(api, "/required_collection", excess))
+                .as("a collection beyond the limit")
+                .isEqualTo(400);
+    }
+
+    /** Returns the status. The requests are idempotent, so an unknown outcome is retried too. */
+    private static int post(Api api, String path, Map<String, ?> body) {
+        return await().until(() -> api.post(path, body).status(), status -> status < 500);
     }
 }
