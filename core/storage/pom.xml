@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-storage</artifactId>
-  <description>Write-ahead log, data directory, apply loop, checkpoints and snapshot transfer for any dataset</description>
+  <description>Write-ahead log, data directory, apply loop, checkpoints and their transfer for any dataset</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-runtime</artifactId></dependency>

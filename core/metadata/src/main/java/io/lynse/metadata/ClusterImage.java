@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * An immutable snapshot of the cluster metadata. {@link #apply} returns the next one.
+ * An immutable version of the cluster metadata. {@link #apply} returns the next one.
  *
  * @param metaEpoch the version that orders the images of a cluster; every record increments it,
  *     except those about coordinators and the lease

@@ -352,7 +352,7 @@ public final class ComputePool implements AutoCloseable {
         }
     }
 
-    /** Returns a snapshot of the queued tasks, oldest first. */
+    /** Returns a copy of the queued tasks, oldest first. */
     public List<Runnable> queued() {
         return queue.queued();
     }

@@ -11,8 +11,8 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.resource.StorageResources;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The local replica, as replication uses it. It holds the data directory for its whole life. The
- * {@link Store} in it is absent while the replica is quarantined, and is replaced when a snapshot
+ * {@link Store} in it is absent while the replica is quarantined, and is replaced when a checkpoint
  * is installed. Thread-safe.
  */
 public final class LocalReplica implements AutoCloseable {
@@ -34,7 +34,7 @@ public final class LocalReplica implements AutoCloseable {
     private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
     private volatile OpenedDirectory opened; // Written only while holding this object's lock.
-    private @Nullable SnapshotReceiver snapshotReceiver;
+    private @Nullable CheckpointReceiver checkpointReceiver;
     private boolean closed;
 
     private LocalReplica(OpenedDirectory opened) {
@@ -155,7 +155,7 @@ public final class LocalReplica implements AutoCloseable {
 
     /**
      * Returns why this replica's data is marked for rebuild, or null if it is not. The marker
-     * survives restarts until a snapshot is installed.
+     * survives restarts until a checkpoint is installed.
      */
     public @Nullable RebuildMarker rebuildMarker() {
         return opened.rebuildMarker();
@@ -179,67 +179,67 @@ public final class LocalReplica implements AutoCloseable {
      *
      * @param receiverId the receiving node, for diagnostics
      * @throws LynseException Unavailable if the disk is full, if this replica is quarantined or
-     *     marked for rebuild, or if a collection is unavailable and the snapshot would be
+     *     marked for rebuild, or if a collection is unavailable and the checkpoint would be
      *     incomplete
      */
-    public SnapshotLease leaseSnapshot(NodeId receiverId) {
+    public CheckpointLease leaseCheckpoint(NodeId receiverId) {
         Store store = opened.store();
         if (store != null) {
             var corrupt = store.dataset.corruptCollections().firstEntry();
-            if (corrupt != null) throw snapshotUnavailable(corrupt.getValue());
+            if (corrupt != null) throw checkpointUnavailable(corrupt.getValue());
         }
-        return leaseSnapshotFor("node " + receiverId);
+        return leaseCheckpointFor("node " + receiverId);
     }
 
     /**
-     * Like {@link #leaseSnapshot}, for a receiver that is not a node. The snapshot can list corrupt
-     * log segments, so the caller must verify the checksums.
+     * Like {@link #leaseCheckpoint}, for a receiver that is not a node. The checkpoint can list
+     * corrupt log segments, so the caller must verify the checksums.
      */
-    public SnapshotLease leaseSnapshotFor(String receiver) {
+    public CheckpointLease leaseCheckpointFor(String receiver) {
         OpenedDirectory current = opened;
         RebuildMarker marker = current.rebuildMarker();
         Store store = current.store();
         if (marker != null) {
-            throw snapshotUnavailable("its data is marked for rebuild: " + marker.reason());
+            throw checkpointUnavailable("its data is marked for rebuild: " + marker.reason());
         }
-        if (store == null) throw snapshotUnavailable(String.valueOf(current.quarantine()));
-        return store.snapshots.lease(receiver);
+        if (store == null) throw checkpointUnavailable(String.valueOf(current.quarantine()));
+        return store.checkpointSource.lease(receiver);
     }
 
-    private static LynseException snapshotUnavailable(String reason) {
+    private static LynseException checkpointUnavailable(String reason) {
         return new LynseException(
                 new LynseError.Unavailable(
                         "this node cannot provide a snapshot: " + reason, RETRY_AFTER));
     }
 
     /**
-     * Returns a receiver that stages another member's snapshot. This node keeps using its current
+     * Returns a receiver that stages another member's checkpoint. This node keeps using its current
      * data in the meantime.
      *
-     * @throws LynseException Conflict if another snapshot is already being received
+     * @throws LynseException Conflict if another checkpoint is already being received
      */
-    public synchronized SnapshotReceiver snapshotReceiver() {
+    public synchronized CheckpointReceiver checkpointReceiver() {
         requireOpen();
-        if (snapshotReceiver != null) {
+        if (checkpointReceiver != null) {
             throw new LynseException(
                     new LynseError.Conflict(
                             "another snapshot is already being received into "
                                     + opened.directory().path()));
         }
         OpenedDirectory.OpenOptions options = opened.options();
-        snapshotReceiver =
-                new SnapshotReceiver(
+        checkpointReceiver =
+                new CheckpointReceiver(
                         opened.directory(),
                         options.format(),
                         options.resources().diskBudget(),
                         options.settings().space(),
                         options.settings().effectiveWatermarks(),
                         this::onReceiverClosed);
-        return snapshotReceiver;
+        return checkpointReceiver;
     }
 
     private synchronized void onReceiverClosed() {
-        snapshotReceiver = null;
+        checkpointReceiver = null;
     }
 
     /**
@@ -252,7 +252,7 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     /**
-     * Replaces all of this node's data with a fetched and verified snapshot. The replica then
+     * Replaces all of this node's data with a fetched and verified checkpoint. The replica then
      * continues as a shard group member, whatever it was before. The node id and membership are
      * kept. After a crash, the node has either all old or all new data.
      *
@@ -260,16 +260,16 @@ public final class LocalReplica implements AutoCloseable {
      * on the old data or fail with Unavailable. {@link #log} returns a new object afterwards, so
      * listeners and followers must register again.
      *
-     * @throws IllegalStateException if the snapshot has not been verified
+     * @throws IllegalStateException if the checkpoint has not been verified
      * @throws java.io.UncheckedIOException on an I/O error. Before the commit point, nothing has
      *     changed. After it, the replica is quarantined until a restart completes the installation.
      */
-    public synchronized void install(SnapshotReceiver fetched) {
+    public synchronized void install(CheckpointReceiver fetched) {
         requireOpen();
         fetched.verified();
         fetched.close();
         OpenedDirectory previous = opened;
-        SnapshotReceiver.installer(previous.directory()).commit();
+        CheckpointReceiver.installer(previous.directory()).commit();
         opened =
                 previous.withoutStore(
                         "this node's data is being replaced with a snapshot from another member; if"
@@ -286,7 +286,7 @@ public final class LocalReplica implements AutoCloseable {
     public synchronized void close() {
         if (closed) return;
         closed = true;
-        if (snapshotReceiver != null) snapshotReceiver.close();
+        if (checkpointReceiver != null) checkpointReceiver.close();
         Store store = opened.store();
         if (store != null) store.close();
         opened.directory().close();

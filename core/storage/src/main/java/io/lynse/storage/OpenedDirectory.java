@@ -13,7 +13,7 @@ import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogFormatCheck;
 import io.lynse.storage.resource.StorageResources;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ record OpenedDirectory(
         try {
             directory = DataDirectory.open(options.settings.directory());
             refuseNewerData(directory, options.format());
-            var installer = SnapshotReceiver.installer(directory);
+            var installer = CheckpointReceiver.installer(directory);
             installer.finish();
             installer.clean(Instant.now());
             return openStore(directory, options);
@@ -106,9 +106,9 @@ record OpenedDirectory(
         return new OpenedDirectory(directory, options, null, reason, rebuildMarker);
     }
 
-    /** Installs the fetched snapshot and reopens the directory. The old store must be closed. */
+    /** Installs the fetched checkpoint and reopens the directory. The old store must be closed. */
     OpenedDirectory installAndReopen() {
-        SnapshotReceiver.installer(directory).finish();
+        CheckpointReceiver.installer(directory).finish();
         return openStore(directory, options);
     }
 

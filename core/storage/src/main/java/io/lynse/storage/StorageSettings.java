@@ -15,7 +15,7 @@ import java.time.Duration;
  *
  * @param directory the data directory; it is created if it does not exist
  * @param log segment and buffer sizes of the write-ahead log
- * @param retention how long the log is kept for replicas and snapshots
+ * @param retention how long the log is kept for replicas and checkpoint transfers
  * @param queueBytesMax payload bytes of entries that are accepted but not yet applied
  * @param queueWait how long a write waits for space in that queue
  * @param checkpointInterval the time between two decisions about a periodic checkpoint

@@ -37,7 +37,7 @@ import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.transfer.SnapshotSource;
+import io.lynse.storage.transfer.CheckpointSource;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +59,7 @@ public final class Store implements AutoCloseable {
     final Dataset dataset;
     final Applier applier;
     final Checkpoints checkpoints;
-    final SnapshotSource snapshots;
+    final CheckpointSource checkpointSource;
     final ApplyThread applyThread;
     final ReplicatedLog replicatedLog;
     final Scrubber scrubber;
@@ -107,7 +107,7 @@ public final class Store implements AutoCloseable {
                                 settings.checkpointLogBytes(),
                                 settings.retention()),
                         resources.newCheckpointTasks());
-        snapshots = new SnapshotSource(directory, checkpoints, files, wal);
+        checkpointSource = new CheckpointSource(directory, checkpoints, files, wal);
         diskChecks = resources.newDiskCheckTasks();
         diskRecovery = resources.newCheckpointTasks();
         disk =

@@ -8,8 +8,8 @@ import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.Erasure;
 import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.block.StreamView;
 import io.lynse.streams.commit.SavedIds;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
@@ -123,25 +123,25 @@ final class StreamCommits implements DatasetFiles {
         }
     }
 
-    private void prepare(StreamSnapshot snapshot, List<StreamManifest.ListedStream> streams)
+    private void prepare(StreamView view, List<StreamManifest.ListedStream> streams)
             throws IOException {
         // Read after the flush, so that it covers every listed segment.
         boolean logLayout = table.usesLogLayout();
-        SavedIds eventIds = reusable(StreamManifest::eventIds).advanceTo(snapshot.eventIds());
-        SavedIds contentIds = reusable(StreamManifest::contentIds).advanceTo(snapshot.contentIds());
+        SavedIds eventIds = reusable(StreamManifest::eventIds).advanceTo(view.eventIds());
+        SavedIds contentIds = reusable(StreamManifest::contentIds).advanceTo(view.contentIds());
         var written = new ArrayList<String>();
         try {
             var manifest =
                     new StreamManifest(
                             generation() + 1,
-                            snapshot.changedLsn(),
-                            snapshot.lastSequence(),
+                            view.changedLsn(),
+                            view.lastSequence(),
                             streams,
                             logLayout ? eventIds.flushTail(directory, written) : eventIds,
                             logLayout ? contentIds.flushTail(directory, written) : contentIds,
-                            snapshot.erasureLsn(),
+                            view.erasureLsn(),
                             logLayout);
-            prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
+            prepared = new Revision(StreamCommit.prepare(directory, manifest), view.revision());
         } finally {
             written.forEach(directory::release);
         }
@@ -221,7 +221,7 @@ final class StreamCommits implements DatasetFiles {
 
     private void requireTransferable(boolean complete) {
         if (!complete)
-            throw StreamSnapshot.unavailable(
+            throw StreamView.unavailable(
                     "this node cannot provide a snapshot: it lacks the disk space or file"
                             + " descriptors to commit its log streams");
     }

@@ -26,8 +26,8 @@ import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.NamedBatch;
-import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.block.StreamView;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
@@ -517,10 +517,10 @@ public final class StreamDataset implements Dataset, EventSource {
     }
 
     @Override
-    public StreamSnapshot snapshot() {
+    public StreamView view() {
         String reason = availability.unavailableReason();
-        if (reason != null) throw StreamSnapshot.unavailable(reason);
-        return table.snapshot();
+        if (reason != null) throw StreamView.unavailable(reason);
+        return table.view();
     }
 
     @Override
@@ -559,9 +559,9 @@ public final class StreamDataset implements Dataset, EventSource {
 
     @Override
     public @Nullable ChecksumView checksumView() {
-        StreamSnapshot snapshot;
+        StreamView view;
         try {
-            snapshot = snapshot();
+            view = view();
         } catch (LynseException unavailable) {
             return null;
         }
@@ -569,14 +569,14 @@ public final class StreamDataset implements Dataset, EventSource {
             @Override
             public @Nullable StateChecksum compute() {
                 // A replica without streams must agree with a build that does not support them.
-                if (snapshot.lastSequence() == 0) return StateChecksum.of(Map.of());
-                RowChecksum checksum = snapshot.checksum();
+                if (view.lastSequence() == 0) return StateChecksum.of(Map.of());
+                RowChecksum checksum = view.checksum();
                 return checksum == null ? null : StateChecksum.of(Map.of(ID, checksum));
             }
 
             @Override
             public void close() {
-                snapshot.close();
+                view.close();
             }
         };
     }

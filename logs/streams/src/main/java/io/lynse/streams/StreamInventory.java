@@ -2,8 +2,8 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseException;
 import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.streams.block.StreamSnapshot;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.streams.block.StreamView;
 import io.lynse.streams.segment.SegmentObject;
 
 import java.util.List;
@@ -30,12 +30,12 @@ public record StreamInventory(long lastSequence, List<InventoryBlock> blocks) {
      *
      * @throws LynseException Unavailable if the streams were unavailable at that LSN
      */
-    public static StreamInventory of(SnapshotLease lease) {
+    public static StreamInventory of(CheckpointLease lease) {
         if (!(lease.catalog().catalogOf(StoredCollection.RESERVED_ID)
                 instanceof StreamCatalog catalog)) return EMPTY;
         StreamInventory inventory = catalog.inventory();
         if (inventory == null)
-            throw StreamSnapshot.unavailable("the log streams are unavailable on this node");
+            throw StreamView.unavailable("the log streams are unavailable on this node");
         return inventory;
     }
 }

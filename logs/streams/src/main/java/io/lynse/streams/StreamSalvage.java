@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Removes lost segments from the log streams of a snapshot that has not been installed yet. */
+/** Removes lost segments from the log streams of a checkpoint that has not been installed yet. */
 public final class StreamSalvage {
     private static final String DIRECTORY =
             DirectoryLayout.COLLECTIONS + "/" + StoredCollection.RESERVED_ID + "/";
@@ -31,7 +31,7 @@ public final class StreamSalvage {
     private boolean discardedIds;
 
     /**
-     * @param lostPaths the lost files, relative to the snapshot
+     * @param lostPaths the lost files, relative to the checkpoint
      * @param lostKeys the lost segments of remote blocks
      * @param lostBlocks the first sequence numbers of those blocks
      */
@@ -41,24 +41,24 @@ public final class StreamSalvage {
         this.lostBlocks = lostBlocks;
     }
 
-    /** Returns whether a file of a snapshot is a log segment, which no other file depends on. */
+    /** Returns whether a file of a checkpoint is a log segment, which no other file depends on. */
     public static boolean isSegment(String path) {
         return path.startsWith(DIRECTORY) && path.endsWith(".seg");
     }
 
-    /** Returns whether a file of a snapshot has only ids, and no events. */
+    /** Returns whether a file of a checkpoint has only ids, and no events. */
     public static boolean isIdFile(String path) {
         return path.startsWith(DIRECTORY) && path.endsWith(SavedIds.FILE_SUFFIX);
     }
 
-    /** Returns whether a snapshot's file belongs to the log streams. */
+    /** Returns whether a checkpoint's file belongs to the log streams. */
     public static boolean isStreamFile(String path) {
         return path.startsWith(DIRECTORY);
     }
 
     /** Rewrites the stream manifest, and returns a description of each loss. Call it once. */
-    public List<String> run(Path snapshot) throws IOException {
-        try (var directory = new StreamDirectory(snapshot.resolve(DIRECTORY))) {
+    public List<String> run(Path checkpoint) throws IOException {
+        try (var directory = new StreamDirectory(checkpoint.resolve(DIRECTORY))) {
             StreamManifest manifest =
                     directory.readLastManifest(name -> lostPaths.contains(DIRECTORY + name));
             if (manifest == null) return List.of();

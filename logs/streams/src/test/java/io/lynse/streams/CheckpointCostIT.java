@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.CheckpointFile;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.wire.v1.EntryType;
 
 import org.junit.jupiter.api.AfterEach;
@@ -66,7 +66,7 @@ class CheckpointCostIT {
     void aLeaseKeepsTheIdFilesThatHaveLeftTheWindow() throws IOException {
         fill(BATCH);
         try (var copy = new TestStreams(otherDirectory, TestStreams.LARGE);
-                SnapshotLease lease = node.replica().leaseSnapshotFor("a test")) {
+                CheckpointLease lease = node.replica().leaseCheckpointFor("a test")) {
             node.expire(Long.MAX_VALUE);
             checkpoint();
             copy.install(lease);
@@ -157,7 +157,7 @@ class CheckpointCostIT {
     }
 
     private List<CheckpointFile> checkpoint() {
-        try (SnapshotLease lease = node.replica().leaseSnapshotFor("a test")) {
+        try (CheckpointLease lease = node.replica().leaseCheckpointFor("a test")) {
             return lease.manifest().files();
         }
     }

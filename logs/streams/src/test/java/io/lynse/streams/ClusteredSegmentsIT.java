@@ -15,7 +15,7 @@ import io.lynse.query.api.TailSession;
 import io.lynse.query.logql.LogEntry;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.wire.v1.SealBlocks;
@@ -172,9 +172,8 @@ class ClusteredSegmentsIT {
         upload();
 
         var pods = new HashSet<Object>();
-        try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-            EventChunk table =
-                    snapshot.chunks("main", 0, Long.MAX_VALUE, 0).getFirst().labelTable();
+        try (EventView view = stream.node.dataset().view()) {
+            EventChunk table = view.chunks("main", 0, Long.MAX_VALUE, 0).getFirst().labelTable();
             ChunkEvents.forEach(
                     Objects.requireNonNull(table),
                     (_, set) -> pods.add(Objects.requireNonNull(set.find("k8s.pod")).value()));
@@ -195,8 +194,8 @@ class ClusteredSegmentsIT {
         append(batch);
         flush();
 
-        try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-            assertThat(snapshot.chunks("main", 360_000 * SECOND, 363_599 * SECOND, 0))
+        try (EventView view = stream.node.dataset().view()) {
+            assertThat(view.chunks("main", 360_000 * SECOND, 363_599 * SECOND, 0))
                     .hasSizeBetween(1, 2);
         }
     }
@@ -231,7 +230,7 @@ class ClusteredSegmentsIT {
     }
 
     private void flush() {
-        stream.node.replica().leaseSnapshotFor("a flush").close();
+        stream.node.replica().leaseCheckpointFor("a flush").close();
     }
 
     private void upload() {

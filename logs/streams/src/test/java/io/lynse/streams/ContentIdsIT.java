@@ -59,12 +59,12 @@ class ContentIdsIT {
     }
 
     @Test
-    void bothWindowsSurviveASnapshotAndARestartUntilTheyExpire() {
+    void bothWindowsSurviveATransferAndARestartUntilTheyExpire() {
         try (var source = new TestStreams(directory.resolve("source"), TestStreams.SMALL);
                 var copy = new TestStreams(directory.resolve("copy"), TestStreams.SMALL)) {
             append(source, GIVEN, 0, 2);
             append(source, CONTENT, 2, 5);
-            try (var lease = source.replica().leaseSnapshot(copy.replica().nodeId())) {
+            try (var lease = source.replica().leaseCheckpoint(copy.replica().nodeId())) {
                 copy.install(lease);
             }
             assertThat(copy.checksum()).isEqualTo(source.checksum());

@@ -8,12 +8,12 @@ import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.RetentionLimits;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.SegmentFile;
@@ -48,9 +48,9 @@ class EventDeletionIT {
 
     /** Returns the entry that deletes the events of {@code main} that contain the text. */
     static DeleteEvents find(TestStreams node, String text) {
-        try (EventSnapshot snapshot = node.dataset().snapshot()) {
+        try (EventView view = node.dataset().view()) {
             var matches = new ArrayList<ChunkMatches>();
-            for (EventChunk chunk : snapshot.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0)) {
+            for (EventChunk chunk : view.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0)) {
                 try (ChunkReader reader = chunk.open()) {
                     matches.add(
                             new ChunkMatches(
@@ -61,7 +61,7 @@ class EventDeletionIT {
                                             .toArray()));
                 }
             }
-            return snapshot.describeDeletion("main", matches).toBuilder()
+            return view.describeDeletion("main", matches).toBuilder()
                     .setWriteId(TestStreams.newWriteId())
                     .build();
         }
@@ -99,7 +99,7 @@ class EventDeletionIT {
     }
 
     private static void checkpoint(TestStreams node) {
-        node.replica().leaseSnapshot(node.replica().nodeId()).close();
+        node.replica().leaseCheckpoint(node.replica().nodeId()).close();
     }
 
     @Test
@@ -152,9 +152,9 @@ class EventDeletionIT {
             TestStreams.waitUntil(() -> node.replica().requireStore().diskGuard().isExhausted());
             node.submit(find(node, SECRET));
             var pending = node.checksum();
-            try (EventSnapshot snapshot = node.dataset().snapshot();
+            try (EventView view = node.dataset().view();
                     ChunkReader reader =
-                            snapshot.chunks("main", 0, Long.MAX_VALUE, 0).getFirst().open()) {
+                            view.chunks("main", 0, Long.MAX_VALUE, 0).getFirst().open()) {
                 assertThat(reader.fieldSummaries())
                         .containsExactly(new FieldSummary("host", FieldType.STRING, 2));
             }
@@ -191,7 +191,7 @@ class EventDeletionIT {
             node.append("other", "kept");
             node.replica().log().registerFollower(node.replica().nodeId());
             node.pinCheckpoint();
-            try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId())) {
+            try (CheckpointLease lease = node.replica().leaseCheckpoint(node.replica().nodeId())) {
                 node.submit(RetentionWire.dropStream("main"));
                 TestStreams.waitUntil(() -> isErased(node));
                 assertThat(lease.hasEnded()).isTrue();

@@ -2,7 +2,7 @@ package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ class LogLayoutGateIT {
             assertThat(versionAfterStop(source)).isEqualTo(6);
             assertThat(source.dataset().usesLogLayout()).isTrue();
 
-            try (SnapshotLease lease = source.replica().leaseSnapshotFor("a test")) {
+            try (CheckpointLease lease = source.replica().leaseCheckpointFor("a test")) {
                 receiver.install(lease);
             }
             assertThat(receiver.dataset().usesLogLayout()).isTrue();

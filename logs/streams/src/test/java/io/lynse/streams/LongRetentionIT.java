@@ -9,9 +9,9 @@ import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.streams.block.EventBlock;
-import io.lynse.streams.block.StreamSnapshot;
+import io.lynse.streams.block.StreamView;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +53,7 @@ class LongRetentionIT {
 
     private void appendSegments(int count) {
         for (int i = 0; i < count; i++) stream.appendBlock(1, lines(10 * i, 10 * i + 10));
-        stream.node.replica().leaseSnapshot(stream.node.replica().nodeId()).close();
+        stream.node.replica().leaseCheckpoint(stream.node.replica().nodeId()).close();
     }
 
     private QueryOutcome assertPage(
@@ -99,8 +99,8 @@ class LongRetentionIT {
     void aPageOpensOnlyTheFilesThatItReaches(int segments) throws IOException {
         appendSegments(segments);
         stream.restart(RemoteStream.CACHE_BYTES);
-        try (StreamSnapshot snapshot = stream.node.dataset().snapshot()) {
-            List<EventBlock> blocks = snapshot.blocksByStream().firstEntry().getValue();
+        try (StreamView view = stream.node.dataset().view()) {
+            List<EventBlock> blocks = view.blocksByStream().firstEntry().getValue();
             for (EventBlock block : blocks.subList(2, segments - 2)) {
                 String name = block.segments().getFirst().listed().fileName();
                 Files.delete(stream.node.files(name).getFirst());
@@ -156,26 +156,26 @@ class LongRetentionIT {
         stream.upload();
         appendSegments(1);
         List<String> events = stream.node.events("main");
-        try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-            List<EventChunk> before = snapshot.chunks("main", 0, Long.MAX_VALUE, 0);
+        try (EventView view = stream.node.dataset().view()) {
+            List<EventChunk> before = view.chunks("main", 0, Long.MAX_VALUE, 0);
             stream.store.gets.clear();
 
             MemoryAccount other = MemoryPool.ofThisProcess().open(MemoryUse.LOG_MEMTABLES);
             other.set(1L << 50);
             other.set(0);
 
-            List<EventChunk> after = snapshot.chunks("main", 0, Long.MAX_VALUE, 0);
+            List<EventChunk> after = view.chunks("main", 0, Long.MAX_VALUE, 0);
             assertThat(stream.store.gets).as("reads of the remote index").hasSize(1);
             assertThat(after.getLast()).as("the local chunk").isNotSameAs(before.getLast());
-            assertThat(TestStreams.events(snapshot, "main")).isEqualTo(events);
+            assertThat(TestStreams.events(view, "main")).isEqualTo(events);
         }
     }
 
     @Test
-    void theLastSnapshotOfExpiredSegmentsDeletesTheirFiles() throws IOException {
+    void theLastViewOfExpiredSegmentsDeletesTheirFiles() throws IOException {
         appendSegments(3);
-        try (EventSnapshot last = stream.node.dataset().snapshot()) {
-            try (EventSnapshot first = stream.node.dataset().snapshot()) {
+        try (EventView last = stream.node.dataset().view()) {
+            try (EventView first = stream.node.dataset().view()) {
                 stream.node.expire(2);
                 appendSegments(1);
                 assertThat(TestStreams.events(first, "main")).hasSize(30);

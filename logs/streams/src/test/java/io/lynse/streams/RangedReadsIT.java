@@ -9,7 +9,7 @@ import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.wire.v1.DropStream;
 
 import org.junit.jupiter.api.AfterAll;
@@ -201,9 +201,8 @@ class RangedReadsIT {
     @Test
     void separateQueriesThatReadConsecutiveChunksSwitchToADownload() {
         for (int chunk = 0; chunk < BLOCK_CHUNKS; chunk++) {
-            try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-                List<EventChunk> chunks =
-                        snapshot.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0);
+            try (EventView view = stream.node.dataset().view()) {
+                List<EventChunk> chunks = view.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0);
                 try (ChunkReader reader = chunks.get(chunk).open()) {
                     assertThat(reader.raw(1)).isEqualTo(SAMPLES.get(chunk));
                 }

@@ -10,7 +10,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StoredSegment;
@@ -34,7 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The entry that makes a block remote, and its effect on commits and snapshots. */
+/** The entry that makes a block remote, and its effect on commits and checkpoint transfers. */
 class RemoteBlocksIT {
     @TempDir Path temporary;
     private ObservedStore store;
@@ -65,7 +65,7 @@ class RemoteBlocksIT {
     }
 
     private void checkpoint() {
-        node.replica().leaseSnapshot(node.replica().nodeId()).close();
+        node.replica().leaseCheckpoint(node.replica().nodeId()).close();
     }
 
     private int manifestVersion() throws IOException {
@@ -158,7 +158,7 @@ class RemoteBlocksIT {
     }
 
     @Test
-    void aSnapshotListsRemoteBlocksAsOfItsLsnWithoutCopyingThem() {
+    void aCheckpointListsRemoteBlocksAsOfItsLsnWithoutCopyingThem() {
         RecordRemoteBlock first = uploadSealed(1, "one");
         node.submit(first);
         node.submit(
@@ -166,7 +166,7 @@ class RemoteBlocksIT {
                         .setSegments(0, first.getSegments(0).toBuilder().setKey("b"))
                         .build());
         RecordRemoteBlock second = uploadSealed(2, "two");
-        try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId());
+        try (CheckpointLease lease = node.replica().leaseCheckpoint(node.replica().nodeId());
                 TestStreams receiver = open("receiver")) {
             node.submit(second);
             node.append("main", "three");

@@ -89,7 +89,7 @@ final class RemoteStream implements AutoCloseable {
         TestStreams.waitUntil(
                 () -> node.dataset().readyUploads().size() == node.dataset().pendingBlocks());
         node.upload(store).forEach(node::submit);
-        node.replica().leaseSnapshot(node.replica().nodeId()).close();
+        node.replica().leaseCheckpoint(node.replica().nodeId()).close();
         TestStreams.waitUntil(() -> node.files(".seg").isEmpty());
     }
 

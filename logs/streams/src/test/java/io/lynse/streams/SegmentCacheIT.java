@@ -13,7 +13,7 @@ import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.streams.remote.SegmentCache;
 
 import org.junit.jupiter.api.AfterEach;
@@ -192,8 +192,8 @@ class SegmentCacheIT {
                         .max()
                         .orElseThrow();
         restartWithCache(largest);
-        try (EventSnapshot snapshot = node.dataset().snapshot()) {
-            List<EventChunk> chunks = snapshot.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0);
+        try (EventView view = node.dataset().view()) {
+            List<EventChunk> chunks = view.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0);
             try (ChunkReader pinned = chunks.getFirst().open()) {
                 assertThat(node.events("second")).isEqualTo(second);
                 assertThat(pinned.raw(0)).hasSize(16);

@@ -1,6 +1,7 @@
 package io.lynse.streams;
 
 import static io.lynse.streams.TestStreams.waitUntil;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.model.EventBatch;
@@ -8,7 +9,7 @@ import io.lynse.events.model.IdKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StreamTable;
@@ -34,19 +35,19 @@ class StreamDatasetIT {
     @TempDir Path directory;
 
     @Test
-    void aSnapshotKeepsItsEventsAndFilesUntilItIsClosed() throws IOException {
+    void aViewKeepsItsEventsAndFilesUntilItIsClosed() throws IOException {
         try (var node = new TestStreams(directory, TestStreams.LARGE)) {
             node.append("main", "stored");
             node.stop();
             node.append("main", "buffered");
             Path segment = node.files(".seg").getFirst();
 
-            try (EventSnapshot before = node.dataset().snapshot()) {
+            try (EventView before = node.dataset().view()) {
                 node.expire(2);
                 node.pinCheckpoint();
                 assertThat(TestStreams.events(before, "main"))
                         .containsExactly("1 stored", "2 buffered");
-                try (EventSnapshot after = node.dataset().snapshot()) {
+                try (EventView after = node.dataset().view()) {
                     assertThat(after.version()).isNotEqualTo(before.version());
                     assertThat(after.streams()).isEmpty();
                 }
@@ -62,18 +63,18 @@ class StreamDatasetIT {
             node.append("main", "a"); // the time of an event is the length of its line
             node.pinCheckpoint();
             node.append("main", "bbb");
-            try (EventSnapshot snapshot = node.dataset().snapshot()) {
-                assertThat(snapshot.chunks("main", 1, 2, 0))
+            try (EventView view = node.dataset().view()) {
+                assertThat(view.chunks("main", 1, 2, 0))
                         .extracting(EventChunk::firstSequence)
                         .containsExactly(1L);
-                assertThat(snapshot.chunks("main", 3, 3, 0))
+                assertThat(view.chunks("main", 3, 3, 0))
                         .extracting(EventChunk::firstSequence)
                         .containsExactly(2L);
-                assertThat(snapshot.chunks("main", 0, 9, 1))
+                assertThat(view.chunks("main", 0, 9, 1))
                         .extracting(EventChunk::firstSequence)
                         .containsExactly(2L);
-                assertThat(snapshot.chunks("main", 0, 9, 2)).isEmpty();
-                assertThat(snapshot.chunks("unknown", 0, 9, 0)).isEmpty();
+                assertThat(view.chunks("main", 0, 9, 2)).isEmpty();
+                assertThat(view.chunks("unknown", 0, 9, 0)).isEmpty();
             }
         }
     }
@@ -135,13 +136,13 @@ class StreamDatasetIT {
                     Long.MAX_VALUE,
                     List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
                     IdKind.GIVEN);
-            try (EventSnapshot snapshot = table.snapshot()) {
-                assertThat(snapshot.chunks("main", 0, 9, lsn - 1).size()).isOne();
+            try (EventView view = table.view()) {
+                assertThat(view.chunks("main", 0, 9, lsn - 1).size()).isOne();
             }
         }
         try (table;
-                EventSnapshot snapshot = table.snapshot()) {
-            assertThat(snapshot.chunks("main", 0, 9, 0)).hasSize(25);
+                EventView view = table.view()) {
+            assertThat(view.chunks("main", 0, 9, 0)).hasSize(25);
         }
     }
 
@@ -227,12 +228,12 @@ class StreamDatasetIT {
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 
             table.expire(new Lsn(3), _ -> false, 0, Set.of());
-            try (EventSnapshot snapshot = table.snapshot()) {
-                assertThat(snapshot.streams()).hasSize(1);
+            try (EventView view = table.view()) {
+                assertThat(view.streams()).hasSize(1);
             }
             table.expire(new Lsn(5), _ -> true, Long.MAX_VALUE, Set.of());
-            try (EventSnapshot snapshot = table.snapshot()) {
-                assertThat(snapshot.streams()).isEmpty();
+            try (EventView view = table.view()) {
+                assertThat(view.streams()).isEmpty();
             }
         }
     }

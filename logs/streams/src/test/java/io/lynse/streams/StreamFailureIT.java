@@ -1,6 +1,7 @@
 package io.lynse.streams;
 
 import static io.lynse.streams.TestStreams.waitUntil;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,7 +65,7 @@ class StreamFailureIT {
             assertUnavailable(() -> node.events("bad"));
             assertThat(node.replica().corruptCollections())
                     .containsOnlyKeys(new CollectionName("_streams", "bad"));
-            assertUnavailable(() -> node.replica().leaseSnapshot(node.replica().nodeId()));
+            assertUnavailable(() -> node.replica().leaseCheckpoint(node.replica().nodeId()));
             node.append(9, 1000, "good", "three");
             assertThat(node.events("good")).containsExactly("2 two", "3 three");
             node.expire(5);

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
 import io.lynse.events.model.EventId;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.segment.EventHash;
 import io.lynse.wire.RetentionWire;
@@ -232,16 +232,16 @@ final class StreamModel {
     }
 
     void verify(TestStreams actual) {
-        try (EventSnapshot snapshot = actual.dataset().snapshot()) {
-            assertThat(snapshot.lastSequence()).isEqualTo(sequence);
-            assertThat(snapshot.streams())
+        try (EventView view = actual.dataset().view()) {
+            assertThat(view.lastSequence()).isEqualTo(sequence);
+            assertThat(view.streams())
                     .extracting(StreamSummary::name)
                     .containsExactlyElementsOf(streams.keySet());
-            for (StreamSummary summary : snapshot.streams()) {
+            for (StreamSummary summary : view.streams()) {
                 List<ModelBlock> blocks = Objects.requireNonNull(streams.get(summary.name()));
                 List<String> events =
                         blocks.stream().flatMap(block -> block.events.stream()).toList();
-                assertThat(TestStreams.events(snapshot, summary.name())).isEqualTo(events);
+                assertThat(TestStreams.events(view, summary.name())).isEqualTo(events);
                 assertThat(summary.events()).isEqualTo(events.size());
                 assertThat(summary.blocks()).isEqualTo(blocks.size());
                 assertThat(summary.rawBytes())

@@ -8,11 +8,11 @@ import com.google.protobuf.MessageLite;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;
@@ -37,9 +37,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Random entries against a model, with uploads, restarts, power failures, copies and snapshots.
- * Every acknowledged event must be present exactly once, with the same sequence number. Pass {@code
- * -Dseeds=N} for a longer run.
+ * Random entries against a model, with uploads, restarts, power failures, copies and checkpoint
+ * transfers. Every acknowledged event must be present exactly once, with the same sequence number.
+ * Pass {@code -Dseeds=N} for a longer run.
  */
 class StreamRecoveryIT {
     @TempDir Path temporary;
@@ -111,7 +111,7 @@ class StreamRecoveryIT {
     }
 
     private static StreamInventory inventory(TestStreams node) {
-        try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId())) {
+        try (CheckpointLease lease = node.replica().leaseCheckpoint(node.replica().nodeId())) {
             return StreamInventory.of(lease);
         }
     }
@@ -180,7 +180,7 @@ class StreamRecoveryIT {
                 later.addAll(entries);
                 // A lease takes a checkpoint without replacing the pin.
                 if (random.nextInt(4) == 0)
-                    node.replica().leaseSnapshot(node.replica().nodeId()).close();
+                    node.replica().leaseCheckpoint(node.replica().nodeId()).close();
                 copyIfExists(file, target.resolve(source.relativize(file)));
             }
             for (Path manifest : node.files("manifest_"))
@@ -208,7 +208,7 @@ class StreamRecoveryIT {
                 node.append("main", line);
                 if (listWhileChanging(source.resolve("log")).stream().allMatch(files::contains))
                     continue;
-                node.replica().leaseSnapshot(node.replica().nodeId()).close(); // trims the log
+                node.replica().leaseCheckpoint(node.replica().nodeId()).close(); // trims the log
                 Path copied = target.resolve("round-" + round);
                 for (Path file : files) copyIfExists(file, copied.resolve(source.relativize(file)));
                 try (var copy = new TestStreams(copied, TestStreams.LARGE)) {
@@ -240,7 +240,7 @@ class StreamRecoveryIT {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void aSnapshotSurvivesLaterMergesAndExpiryOnItsSource(long seed) {
+    void aCheckpointSurvivesLaterMergesAndExpiryOnItsSource(long seed) {
         var model = new StreamModel(new Random(seed));
         try (var source = withStore(temporary.resolve("source"));
                 var receiver = withStore(temporary.resolve("receiver"))) {
@@ -251,8 +251,9 @@ class StreamRecoveryIT {
                 if (step == 30) source.upload(store).forEach(source::submit);
             }
             StateChecksum expected = source.checksum();
-            try (SnapshotLease lease = source.replica().leaseSnapshot(receiver.replica().nodeId());
-                    EventSnapshot outlivesTheData = receiver.dataset().snapshot()) {
+            try (CheckpointLease lease =
+                            source.replica().leaseCheckpoint(receiver.replica().nodeId());
+                    EventView outlivesTheData = receiver.dataset().view()) {
                 source.expire(Long.MAX_VALUE);
                 source.pinCheckpoint();
                 receiver.install(lease);

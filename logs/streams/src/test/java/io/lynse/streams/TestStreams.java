@@ -13,7 +13,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.StorageSettings;
@@ -28,9 +28,9 @@ import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.resource.StorageResources;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.storage.transfer.IncomingFiles;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 import io.lynse.wire.v1.AppendEvents;
@@ -220,8 +220,8 @@ final class TestStreams implements AutoCloseable {
     }
 
     /** Returns each event as its sequence number and raw line, in sequence order. */
-    static List<String> events(EventSnapshot snapshot, String stream) {
-        var chunks = new ArrayList<>(snapshot.chunks(stream, Long.MIN_VALUE, Long.MAX_VALUE, 0));
+    static List<String> events(EventView view, String stream) {
+        var chunks = new ArrayList<>(view.chunks(stream, Long.MIN_VALUE, Long.MAX_VALUE, 0));
         chunks.sort(Comparator.comparingLong(EventChunk::firstSequence));
         var events = new ArrayList<String>();
         for (EventChunk chunk : chunks) {
@@ -234,14 +234,14 @@ final class TestStreams implements AutoCloseable {
     }
 
     List<String> events(String stream) {
-        try (EventSnapshot snapshot = dataset().snapshot()) {
-            return events(snapshot, stream);
+        try (EventView view = dataset().view()) {
+            return events(view, stream);
         }
     }
 
     List<StreamSummary> summaries() {
-        try (EventSnapshot snapshot = dataset().snapshot()) {
-            return snapshot.streams();
+        try (EventView view = dataset().view()) {
+            return view.streams();
         }
     }
 
@@ -267,9 +267,9 @@ final class TestStreams implements AutoCloseable {
         await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1)).until(condition);
     }
 
-    /** Replaces this replica's data by a snapshot. */
-    void install(SnapshotLease lease) {
-        try (SnapshotReceiver receiver = replica().snapshotReceiver()) {
+    /** Replaces this replica's data with a leased checkpoint. */
+    void install(CheckpointLease lease) {
+        try (CheckpointReceiver receiver = replica().checkpointReceiver()) {
             receiver.begin(lease.manifest());
             for (IncomingFiles.MissingRange range : receiver.missing()) {
                 ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(range.bytes()));

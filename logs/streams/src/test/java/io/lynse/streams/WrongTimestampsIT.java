@@ -7,7 +7,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.query.api.LogQuery;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.streams.segment.TimeGaps;
 
 import org.junit.jupiter.api.AfterEach;
@@ -75,8 +75,8 @@ class WrongTimestampsIT {
         String plain =
                 BucketLayout.rewrittenSegment(
                         "a-b", new ShardGroupId("sg0"), new Epoch(1), 5, 7, new Lsn(9));
-        try (EventSnapshot snapshot = stream.node.dataset().snapshot()) {
-            String key = TimeGaps.addTo(plain, snapshot.chunks("main", 0, Long.MAX_VALUE, 0));
+        try (EventView view = stream.node.dataset().view()) {
+            String key = TimeGaps.addTo(plain, view.chunks("main", 0, Long.MAX_VALUE, 0));
 
             assertThat(key).isNotEqualTo(plain);
             assertThat(BucketLayout.parse(key)).isPresent().isEqualTo(BucketLayout.parse(plain));

@@ -82,9 +82,9 @@ public final class ReplicaService {
     }
 
     /**
-     * Replaces a replica's data with a snapshot of the primary.
+     * Replaces a replica's data with a checkpoint of the primary.
      *
-     * <p>The old data stays until the snapshot is complete, but the replica can no longer be
+     * <p>The old data stays until the checkpoint is complete, but the replica can no longer be
      * promoted. The group must therefore have a working primary with intact data.
      *
      * @throws LynseException NotFound; InvalidArgument if {@code uri} is not a member; Conflict if

@@ -66,13 +66,13 @@ public final class EventRecorder implements AutoCloseable {
     private void recordHealth() {
         nextHealthCheck = Deadline.after(HEALTH_INTERVAL);
         if (health.idleDetector().isIdle(System.nanoTime())) return;
-        var snapshot =
-                HealthSnapshot.of(
+        var sample =
+                HealthSample.of(
                         image,
                         health,
                         hosts == null ? null : hosts.view(),
                         authority.quorumHealth().hasQuorum());
-        healthEvents = healthEvents.next(snapshot, System.nanoTime());
+        healthEvents = healthEvents.next(sample, System.nanoTime());
         healthEvents.events().forEach(history::add);
     }
 

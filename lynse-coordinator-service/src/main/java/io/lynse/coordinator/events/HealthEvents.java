@@ -1,6 +1,6 @@
 package io.lynse.coordinator.events;
 
-import io.lynse.coordinator.events.HealthSnapshot.NodeCondition;
+import io.lynse.coordinator.events.HealthSample.NodeCondition;
 import io.lynse.http.history.ClusterEvent;
 import io.lynse.http.history.ClusterEvent.EventType;
 
@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Derives events from consecutive health snapshots. Each outage yields one event when it begins and
+ * Derives events from consecutive health samples. Each outage yields one event when it begins and
  * one when it ends. Instances are immutable.
  *
  * @param downNodes the nodes that were reported as down
  * @param groupOutages the groups that have no working primary
  * @param quorumOutage null while the metadata owners have a quorum
- * @param events the events that the latest snapshot caused
+ * @param events the events that the latest sample caused
  */
 record HealthEvents(
         Set<String> downNodes,
@@ -47,22 +47,22 @@ record HealthEvents(
     }
 
     /**
-     * Returns the state after one more snapshot.
+     * Returns the state after one more sample.
      *
-     * @param nowNanos the monotonic time of the snapshot
+     * @param nowNanos the monotonic time of the sample
      */
-    HealthEvents next(HealthSnapshot snapshot, long nowNanos) {
+    HealthEvents next(HealthSample sample, long nowNanos) {
         var found = new ArrayList<ClusterEvent>();
-        Set<String> down = compareNodes(snapshot, found);
-        Outage quorum = compareQuorum(snapshot, nowNanos, found);
-        Map<String, Outage> groups = compareGroups(snapshot, nowNanos, found);
+        Set<String> down = compareNodes(sample, found);
+        Outage quorum = compareQuorum(sample, nowNanos, found);
+        Map<String, Outage> groups = compareGroups(sample, nowNanos, found);
         return new HealthEvents(down, groups, quorum, List.copyOf(found));
     }
 
-    private Set<String> compareNodes(HealthSnapshot snapshot, List<ClusterEvent> found) {
+    private Set<String> compareNodes(HealthSample sample, List<ClusterEvent> found) {
         var down = new HashSet<>(downNodes);
-        down.retainAll(snapshot.nodes().keySet());
-        snapshot.nodes()
+        down.retainAll(sample.nodes().keySet());
+        sample.nodes()
                 .forEach(
                         (node, condition) -> {
                             if (condition == NodeCondition.DOWN && down.add(node)) {
@@ -85,8 +85,8 @@ record HealthEvents(
     }
 
     private @Nullable Outage compareQuorum(
-            HealthSnapshot snapshot, long nowNanos, List<ClusterEvent> found) {
-        Outage outage = snapshot.hasQuorum() ? null : Outage.continued(quorumOutage, nowNanos);
+            HealthSample sample, long nowNanos, List<ClusterEvent> found) {
+        Outage outage = sample.hasQuorum() ? null : Outage.continued(quorumOutage, nowNanos);
         if (Outage.isReported(outage) && !Outage.isReported(quorumOutage)) {
             String message =
                     "No quorum of the metadata owners is reachable. Failover and catalog changes"
@@ -104,9 +104,9 @@ record HealthEvents(
     }
 
     private Map<String, Outage> compareGroups(
-            HealthSnapshot snapshot, long nowNanos, List<ClusterEvent> found) {
+            HealthSample sample, long nowNanos, List<ClusterEvent> found) {
         var outages = new TreeMap<String, Outage>();
-        snapshot.groupsWithoutPrimary()
+        sample.groupsWithoutPrimary()
                 .forEach(
                         (group, reason) -> {
                             Outage known = groupOutages.get(group);

@@ -20,9 +20,9 @@ record ImageFollower(long position, ClusterImage image) {
      */
     Optional<ImageFollower> apply(OwnerClient.Update update) {
         return switch (update) {
-            case OwnerClient.Update.FullImage(long at, ClusterImage snapshot) ->
-                    isNewer(at, snapshot)
-                            ? Optional.of(new ImageFollower(at, snapshot))
+            case OwnerClient.Update.FullImage(long at, ClusterImage received) ->
+                    isNewer(at, received)
+                            ? Optional.of(new ImageFollower(at, received))
                             : Optional.empty();
             case OwnerClient.Update.Changes(long from, long at, var records) -> {
                 if (at <= position) yield Optional.of(this);
@@ -44,11 +44,11 @@ record ImageFollower(long position, ClusterImage image) {
     }
 
     /** Returns the given image if it is newer, and otherwise this one. */
-    ImageFollower advanceTo(long at, ClusterImage snapshot) {
-        return isNewer(at, snapshot) ? new ImageFollower(at, snapshot) : this;
+    ImageFollower advanceTo(long at, ClusterImage received) {
+        return isNewer(at, received) ? new ImageFollower(at, received) : this;
     }
 
-    private boolean isNewer(long at, ClusterImage snapshot) {
-        return at > position && snapshot.metaEpoch() >= image.metaEpoch();
+    private boolean isNewer(long at, ClusterImage received) {
+        return at > position && received.metaEpoch() >= image.metaEpoch();
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 final class StallDetector {
 
     /** How far a member has recovered. Any change is progress. */
-    private record Position(long lastLsn, long snapshotBytes) {}
+    private record Position(long lastLsn, long checkpointBytes) {}
 
     private final Map<String, Position> positions = new HashMap<>();
 
@@ -41,7 +41,7 @@ final class StallDetector {
         if (!repairable || foreign || (member.inSync() && member.responsive())) return false;
         RebuildProgress rebuild = report.rebuild();
         if (rebuild != null && !rebuild.problem().isEmpty()) return true;
-        // The verification of a large snapshot takes long, and reports no progress.
+        // The verification of a large checkpoint takes long, and reports no progress.
         if (rebuild != null && rebuild.phase().equals("verifying")) return false;
         // A member with a corrupt collection still appends to its log.
         long lastLsn = report.integrity() == DataIntegrity.INTACT ? report.lastLsn().value() : 0;

@@ -693,7 +693,7 @@ public final class ShardClient {
                 : Optional.empty();
     }
 
-    /** Marks a replica for rebuild from a snapshot of its primary. */
+    /** Marks a replica for rebuild from a checkpoint of its primary. */
     public void markForRebuild(GroupFence fence, Deadline deadline) {
         var request = GiveUpCopyRequest.newBuilder().setFence(fence.toMessage()).build();
         GiveUpCopyReply _ =

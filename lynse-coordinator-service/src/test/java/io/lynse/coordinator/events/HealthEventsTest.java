@@ -3,7 +3,7 @@ package io.lynse.coordinator.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.events.HealthSnapshot.NodeCondition;
+import io.lynse.coordinator.events.HealthSample.NodeCondition;
 import io.lynse.http.history.ClusterEvent;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Map;
 
 class HealthEventsTest {
-    private static final HealthSnapshot UP = node(NodeCondition.UP);
-    private static final HealthSnapshot DOWN = node(NodeCondition.DOWN);
-    private static final HealthSnapshot UNCERTAIN = node(NodeCondition.UNCERTAIN);
-    private static final HealthSnapshot REMOVED = new HealthSnapshot(Map.of(), Map.of(), true);
-    private static final HealthSnapshot NO_PRIMARY =
-            new HealthSnapshot(Map.of(), Map.of("g01", "reason"), true);
-    private static final HealthSnapshot NO_QUORUM = new HealthSnapshot(Map.of(), Map.of(), false);
+    private static final HealthSample UP = node(NodeCondition.UP);
+    private static final HealthSample DOWN = node(NodeCondition.DOWN);
+    private static final HealthSample UNCERTAIN = node(NodeCondition.UNCERTAIN);
+    private static final HealthSample REMOVED = new HealthSample(Map.of(), Map.of(), true);
+    private static final HealthSample NO_PRIMARY =
+            new HealthSample(Map.of(), Map.of("g01", "reason"), true);
+    private static final HealthSample NO_QUORUM = new HealthSample(Map.of(), Map.of(), false);
 
-    /** The snapshots are 3 seconds apart. Each expected event has the index of its snapshot. */
+    /** The samples are 3 seconds apart. Each expected event has the index of its sample. */
     static final List<Arguments> TABLE =
             List.of(
                     arguments("normal start", List.of(UNCERTAIN, UP, UP), List.of()),
@@ -54,17 +54,17 @@ class HealthEventsTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void derives(String when, List<HealthSnapshot> snapshots, List<String> expected) {
+    void derives(String when, List<HealthSample> samples, List<String> expected) {
         var events = new ArrayList<String>();
         HealthEvents state = HealthEvents.INITIAL;
-        for (int i = 0; i < snapshots.size(); i++) {
-            state = state.next(snapshots.get(i), Duration.ofSeconds(3L * i).toNanos());
+        for (int i = 0; i < samples.size(); i++) {
+            state = state.next(samples.get(i), Duration.ofSeconds(3L * i).toNanos());
             for (ClusterEvent event : state.events()) events.add(i + " " + event.type());
         }
         assertThat(events).isEqualTo(expected);
     }
 
-    private static HealthSnapshot node(NodeCondition condition) {
-        return new HealthSnapshot(Map.of("a", condition), Map.of(), true);
+    private static HealthSample node(NodeCondition condition) {
+        return new HealthSample(Map.of("a", condition), Map.of(), true);
     }
 }

@@ -106,7 +106,7 @@ final class GrpcLifecycle implements SmartLifecycle, AutoCloseable {
                             budgets,
                             settings,
                             resources.settings.catchUp(),
-                            resources.snapshotRate,
+                            resources.transferRate,
                             credentials,
                             ProductVersion.number(),
                             new InetSocketAddress(host, port));

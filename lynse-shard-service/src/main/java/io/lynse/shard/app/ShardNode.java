@@ -38,7 +38,7 @@ import io.lynse.shard.member.MemberRuntime;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metadata.OwnerSettings;
-import io.lynse.shard.metadata.SnapshotFormatCheck;
+import io.lynse.shard.metadata.RaftSnapshotFormatCheck;
 import io.lynse.shard.metrics.DiskMetrics;
 import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.shard.metrics.MemberMetrics;
@@ -154,7 +154,7 @@ public class ShardNode {
         if (!Files.isDirectory(directory)) return;
         try {
             NodeMembership.requireSupported(directory);
-            SnapshotFormatCheck.requireSupported(directory.resolve(METADATA));
+            RaftSnapshotFormatCheck.requireSupported(directory.resolve(METADATA));
         } catch (IOException | UncheckedIOException unreadable) {
             throw new ShardStartupException(
                     "cannot read the data directory " + directory + ": " + unreadable.getMessage(),

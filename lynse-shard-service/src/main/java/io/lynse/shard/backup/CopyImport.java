@@ -20,7 +20,7 @@ import io.lynse.shard.upload.SingleUpload;
 import io.lynse.shard.upload.UploadTarget;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.wire.v1.MetadataCollection;
 import io.lynse.wire.v1.MetadataImage;
 
@@ -117,7 +117,7 @@ public final class CopyImport {
             EngineSettings settings = EngineSettings.builder(work).warmUp(false).build();
             try (var streams = new StreamServices(StreamServices.Options.DEFAULT);
                     Engine engine = Engine.open(settings, streams.format());
-                    SnapshotLease lease = engine.storage().leaseSnapshot(engine.nodeId())) {
+                    CheckpointLease lease = engine.storage().leaseCheckpoint(engine.nodeId())) {
                 engine.catalog()
                         .generations()
                         .forEach(each -> collections.add(engine.generations().stats(each.id())));

@@ -33,7 +33,7 @@ import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.transfer.CatchUpSettings;
-import io.lynse.shard.transfer.SnapshotLeases;
+import io.lynse.shard.transfer.CheckpointLeases;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.MessageLimits;
@@ -73,7 +73,7 @@ public final class GrpcServer {
     private final MemberDriver member;
     private final OwnerService owners;
     private final ReplicationService replication;
-    private final SnapshotLeases snapshotLeases;
+    private final CheckpointLeases checkpointLeases;
     private final Server server;
     private final Server local;
     private final ManagedChannel localChannel;
@@ -88,7 +88,7 @@ public final class GrpcServer {
             RequestMemorySource memoryFactory,
             GrpcSettings settings,
             CatchUpSettings catchUp,
-            RateLimiter snapshotRate,
+            RateLimiter transferRate,
             Credentials credentials,
             String version,
             InetSocketAddress address) {
@@ -113,11 +113,11 @@ public final class GrpcServer {
                         credentials.channels());
         this.member = member;
         this.replication = new ReplicationService(member);
-        this.snapshotLeases =
-                new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
+        this.checkpointLeases =
+                new CheckpointLeases(engine.storage()::leaseCheckpoint, catchUp, System::nanoTime);
         var files =
                 new CheckpointFilesService(
-                        snapshotLeases, member::requirePrimary, snapshotRate, callExecutor);
+                        checkpointLeases, member::requirePrimary, transferRate, callExecutor);
         var key = new ApiKeyInterceptor(credentials.keys());
         this.server =
                 listener(address, credentials, callExecutor, controlExecutor)
@@ -171,8 +171,8 @@ public final class GrpcServer {
     }
 
     /**
-     * Starts a server without log streams and uploads, whose snapshot rate limit is not shared with
-     * other replicas.
+     * Starts a server without log streams and uploads, whose checkpoint rate limit is not shared
+     * with other replicas.
      */
     public static GrpcServer start(
             Engine engine,
@@ -186,7 +186,7 @@ public final class GrpcServer {
             String version,
             InetSocketAddress address)
             throws IOException {
-        var snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
+        var transferRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
         return start(
                 engine,
                 null,
@@ -197,7 +197,7 @@ public final class GrpcServer {
                 memoryFactory,
                 settings,
                 catchUp,
-                snapshotRate,
+                transferRate,
                 credentials,
                 version,
                 address);
@@ -220,7 +220,7 @@ public final class GrpcServer {
             RequestMemorySource memoryFactory,
             GrpcSettings settings,
             CatchUpSettings catchUp,
-            RateLimiter snapshotRate,
+            RateLimiter transferRate,
             Credentials credentials,
             String version,
             InetSocketAddress address)
@@ -236,7 +236,7 @@ public final class GrpcServer {
                         memoryFactory,
                         settings,
                         catchUp,
-                        snapshotRate,
+                        transferRate,
                         credentials,
                         version,
                         address);
@@ -288,7 +288,7 @@ public final class GrpcServer {
         callExecutor.shutdown();
         controlExecutor.shutdown();
         owners.close();
-        snapshotLeases.close();
+        checkpointLeases.close();
     }
 
     /**

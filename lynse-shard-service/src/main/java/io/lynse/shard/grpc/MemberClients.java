@@ -3,12 +3,12 @@ package io.lynse.shard.grpc;
 import io.grpc.ManagedChannel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.replication.GrpcCheckpointSources;
 import io.lynse.shard.grpc.replication.GrpcPeers;
-import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.shard.replica.ReplicationPeers;
-import io.lynse.shard.transfer.RemoteSnapshotSources;
+import io.lynse.shard.transfer.RemoteCheckpointSources;
 import io.lynse.shard.upload.StoreCheck;
 
 import java.util.Map;
@@ -38,7 +38,10 @@ public final class MemberClients implements AutoCloseable {
         return new MemberClients(credentials, true);
     }
 
-    /** Returns clients that use separate channels for replication, metadata and snapshots. */
+    /**
+     * Returns clients that use separate channels for replication, metadata and checkpoint
+     * transfers.
+     */
     public static MemberClients separate(Credentials credentials) {
         return new MemberClients(credentials, false);
     }
@@ -62,9 +65,9 @@ public final class MemberClients implements AutoCloseable {
         return metadata;
     }
 
-    /** Returns the snapshot sources of one member. They use this object's channels. */
-    public RemoteSnapshotSources snapshotSources(NodeId receiver) {
-        return new GrpcSnapshotSources(receiver, channelsFor("snapshots"));
+    /** Returns the checkpoint sources of one member. They use this object's channels. */
+    public RemoteCheckpointSources checkpointSources(NodeId receiver) {
+        return new GrpcCheckpointSources(receiver, channelsFor("snapshots"));
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.transfer.CatchUpSettings;
-import io.lynse.shard.transfer.SnapshotLeases;
+import io.lynse.shard.transfer.CheckpointLeases;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.v1.ProbeReply;
@@ -46,14 +46,14 @@ public final class MemberEndpoint implements AutoCloseable {
     private final ShardService shard;
     private final OpenCalls requests;
     private final OpenCalls replicationStreams;
-    private final SnapshotLeases snapshotLeases;
+    private final CheckpointLeases checkpointLeases;
     private final Map<String, ServerCallHandler<?, ?>> handlers;
 
     /**
      * Creates the services.
      *
      * @param memoryFactory creates the request memory of each call
-     * @param snapshotRate the rate limit that all members of the host share
+     * @param transferRate the rate limit that all members of the host share
      */
     public MemberEndpoint(
             String name,
@@ -64,12 +64,12 @@ public final class MemberEndpoint implements AutoCloseable {
             CheckpointUploader uploader,
             RequestMemorySource memoryFactory,
             CatchUpSettings catchUp,
-            RateLimiter snapshotRate,
+            RateLimiter transferRate,
             String version) {
         requests = new OpenCalls(name);
         replicationStreams = new OpenCalls(name);
-        snapshotLeases =
-                new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
+        checkpointLeases =
+                new CheckpointLeases(engine.storage()::leaseCheckpoint, catchUp, System::nanoTime);
         shard =
                 new ShardService(
                         engine,
@@ -86,7 +86,7 @@ public final class MemberEndpoint implements AutoCloseable {
                         responseExecutor);
         var files =
                 new CheckpointFilesService(
-                        snapshotLeases, member::requirePrimary, snapshotRate, responseExecutor);
+                        checkpointLeases, member::requirePrimary, transferRate, responseExecutor);
         handlers =
                 Stream.of(
                                 ServerInterceptors.interceptForward(
@@ -149,10 +149,10 @@ public final class MemberEndpoint implements AutoCloseable {
         return staleEpochCounter.count();
     }
 
-    /** Releases the snapshot leases. Call this before the engine closes. */
+    /** Releases the checkpoint leases. Call this before the engine closes. */
     @Override
     public void close() {
         responseExecutor.shutdown();
-        snapshotLeases.close();
+        checkpointLeases.close();
     }
 }

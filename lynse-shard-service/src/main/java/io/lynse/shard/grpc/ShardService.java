@@ -62,7 +62,7 @@ import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.transfer.CatchUpProgress;
-import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.StoredCheckpoints.RestoreRequest;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.CredentialWire;

@@ -3,7 +3,7 @@ package io.lynse.shard.host;
 import io.lynse.files.DurableFiles;
 import io.lynse.files.FileTrees;
 import io.lynse.model.cluster.NodeId;
-import io.lynse.shard.metadata.SnapshotFormatCheck;
+import io.lynse.shard.metadata.RaftSnapshotFormatCheck;
 import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.VersionedMagic;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *   lynse.lock, node.id       see {@link DataDirectory}
  *   host                      see {@link HostIdentity}
  *   placement, keep-members   see {@link DeletionGuard}
- *   metadata/                 the Raft log and snapshots
+ *   metadata/                 the Raft log and Raft snapshots
  *   metadata.superseded/      Raft groups that a recovery has replaced
  *   second-cluster            present after another cluster has listed this host
  *   left-cluster-N/           the files of an empty second cluster that this host has left
@@ -61,7 +61,7 @@ public final class HostDirectory implements AutoCloseable {
         if (isIntactPlacement(placement)) {
             VersionedMagic.requireSupported(placement, "LYNSEPLACEMENT1");
         }
-        SnapshotFormatCheck.requireSupported(path.resolve(METADATA));
+        RaftSnapshotFormatCheck.requireSupported(path.resolve(METADATA));
     }
 
     /**

@@ -48,7 +48,7 @@ record OpenMember(
                             runtime.uploader(),
                             host.memoryFactory(),
                             shared.settings.catchUp(),
-                            shared.snapshotRate,
+                            shared.transferRate,
                             host.version());
             return new OpenMember(
                     name,

@@ -23,8 +23,8 @@ public final class MemberResources implements AutoCloseable {
 
     public final MemberSettings settings;
 
-    /** Limits the bytes that the process sends to all snapshot receivers together. */
-    public final RateLimiter snapshotRate;
+    /** Limits the bytes that the process sends to all checkpoint receivers together. */
+    public final RateLimiter transferRate;
 
     public final HybridClock clock = new HybridClock(System::currentTimeMillis);
     public final EngineResources engines;
@@ -41,7 +41,7 @@ public final class MemberResources implements AutoCloseable {
      */
     public MemberResources(Path dataDir, MemberSettings settings, MemberClients clients) {
         this.settings = settings;
-        this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
+        this.transferRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         EngineSettings engine = settings.engine().apply(dataDir);
         this.engines = new EngineResources(engine, new QdrantIndexDecoder());
         this.streams =

@@ -50,7 +50,7 @@ public record MemberRuntime(
                 new ReplicaRebuild(
                                 engine.storage(),
                                 catchUp,
-                                shared.clients.snapshotSources(engine.nodeId()),
+                                shared.clients.checkpointSources(engine.nodeId()),
                                 shared.clock)
                         .restoringFrom(ManifestInstaller.of(shared.settings.store()));
         var driver =

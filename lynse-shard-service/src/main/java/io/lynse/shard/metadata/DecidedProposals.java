@@ -17,7 +17,7 @@ import java.util.SequencedMap;
 /**
  * Caches the replies to the latest proposals. Like the image, the cache depends only on the log, so
  * every owner gives a retried proposal the same reply. The retry cache of Ratis is not enough: it
- * expires after a minute, and loses the entries before a snapshot on restart or snapshot
+ * expires after a minute, and loses the entries before a Raft snapshot on restart or Raft snapshot
  * installation.
  *
  * <p>Not thread-safe. Only the thread that applies entries uses it.

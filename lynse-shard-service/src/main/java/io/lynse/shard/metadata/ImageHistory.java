@@ -97,7 +97,7 @@ public final class ImageHistory {
         }
     }
 
-    /** Replaces the image with one from a snapshot, and discards all changes. */
+    /** Replaces the image with one from a Raft snapshot, and discards all changes. */
     void replace(long position, @Nullable ClusterImage image) {
         lock.lock();
         try {

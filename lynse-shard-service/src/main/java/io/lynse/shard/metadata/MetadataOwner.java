@@ -195,7 +195,7 @@ public final class MetadataOwner implements AutoCloseable {
 
     private static void repairFiles(Path directory, RaftProperties properties) throws IOException {
         RaftLogRecovery.recover(directory);
-        SnapshotGapRepair.repair(
+        RaftSnapshotGapRepair.repair(
                 directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
     }
 
@@ -420,7 +420,7 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private CompletableFuture<ImageHistory.PositionedImage> confirmRead() {
-        // A single owner would otherwise confirm the state of its last snapshot before it has
+        // A single owner would otherwise confirm the state of its last Raft snapshot before it has
         // replayed the log after it.
         RaftServer.Division division = division();
         DivisionInfo info = division.getInfo();

@@ -117,14 +117,14 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = storage.getLatestSnapshot();
-        if (snapshot == null) return;
+        SingleFileSnapshotInfo raftSnapshot = storage.getLatestSnapshot();
+        if (raftSnapshot == null) return;
         OwnerSnapshot state =
-                OwnerSnapshot.parseFrom(Files.readAllBytes(snapshot.getFile().getPath()));
+                OwnerSnapshot.parseFrom(Files.readAllBytes(raftSnapshot.getFile().getPath()));
         decided.replace(state.getDecidedList());
         history.replace(
                 state.getPosition(), state.hasImage() ? ImageWire.image(state.getImage()) : null);
-        setLastAppliedTermIndex(snapshot.getTermIndex());
+        setLastAppliedTermIndex(raftSnapshot.getTermIndex());
     }
 
     /**
@@ -134,7 +134,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
-        OwnerSnapshot state = snapshot(history.current());
+        OwnerSnapshot state = raftSnapshot(history.current());
         Path file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
         Path temporary = file.resolveSibling(file.getFileName() + ".aside");
         try (var channel =
@@ -153,7 +153,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return at.getIndex();
     }
 
-    private OwnerSnapshot snapshot(ImageHistory.PositionedImage current) {
+    private OwnerSnapshot raftSnapshot(ImageHistory.PositionedImage current) {
         var out =
                 OwnerSnapshot.newBuilder()
                         .setPosition(current.position())

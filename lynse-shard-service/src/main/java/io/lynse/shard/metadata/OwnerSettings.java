@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
  *
  * @param electionTimeoutMin the minimum election timeout; a follower without leader contact waits
  *     between one and four times this long before it starts an election
- * @param snapshotThreshold the number of log entries between two snapshots
+ * @param raftSnapshotThreshold the number of log entries between two Raft snapshots
  */
-public record OwnerSettings(Duration electionTimeoutMin, long snapshotThreshold) {
+public record OwnerSettings(Duration electionTimeoutMin, long raftSnapshotThreshold) {
 
     public static final OwnerSettings DEFAULT = new OwnerSettings(Duration.ofMillis(500), 10_000);
 
@@ -28,9 +28,9 @@ public record OwnerSettings(Duration electionTimeoutMin, long snapshotThreshold)
             throw new IllegalArgumentException(
                     "the election timeout must be at least 10 ms: " + electionTimeoutMin);
         }
-        if (snapshotThreshold < 1) {
+        if (raftSnapshotThreshold < 1) {
             throw new IllegalArgumentException(
-                    "the snapshot threshold must be at least one entry: " + snapshotThreshold);
+                    "the snapshot threshold must be at least one entry: " + raftSnapshotThreshold);
         }
     }
 
@@ -81,7 +81,7 @@ public record OwnerSettings(Duration electionTimeoutMin, long snapshotThreshold)
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, snapshotThreshold);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, raftSnapshotThreshold);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Read.setOption(
                 properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);

@@ -56,9 +56,9 @@ final class RaftLogRecovery {
      * @throws IOException if the directory cannot be read or written
      */
     static void recover(Path directory) throws IOException {
-        for (Path group : SnapshotGapRepair.files(directory)) {
+        for (Path group : RaftSnapshotGapRepair.files(directory)) {
             List<SegmentFile> segments =
-                    SnapshotGapRepair.files(group.resolve("current")).stream()
+                    RaftSnapshotGapRepair.files(group.resolve("current")).stream()
                             .flatMap(path -> SegmentFile.parse(path).stream())
                             .sorted(Comparator.comparingLong(SegmentFile::firstIndex))
                             .toList();

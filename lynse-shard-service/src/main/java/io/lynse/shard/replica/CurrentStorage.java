@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Holds the node's current storage and forwards the events of its log to the core. Installing a
- * snapshot replaces the storage. Queued events from the old storage are then dropped.
+ * checkpoint transfer replaces the storage. Queued events from the old storage are then dropped.
  *
  * <p>Confined to the member loop unless a method says otherwise.
  */
@@ -110,7 +110,10 @@ final class CurrentStorage {
         if (source == session) loop.dispatch(event);
     }
 
-    /** Detaches the current log before a snapshot replaces it. Its later events are ignored. */
+    /**
+     * Detaches the current log before a checkpoint transfer replaces it. Its later events are
+     * ignored.
+     */
     void detach() {
         dropPartialEntry();
         session = null;

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 record LocalStorageState(LocalReplica storage, ReplicaRebuild rebuild) {
 
     /**
-     * Returns the log, or null if the local data is lost. Each snapshot installation creates a new
-     * log.
+     * Returns the log, or null if the local data is lost. Each checkpoint installation creates a
+     * new log.
      */
     @Nullable ReplicatedLog log() {
         return storage.quarantineReason() == null ? storage.log() : null;

@@ -24,7 +24,7 @@ import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.transfer.CatchUpProgress;
-import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.StoredCheckpoints.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
@@ -117,7 +117,7 @@ public final class MemberDriver implements AutoCloseable {
                 defaults.heartbeat(),
                 defaults.idleDelay(),
                 defaults.retry(),
-                defaults.snapshotTimeout(),
+                defaults.transferTimeout(),
                 defaults.handOverTimeout(),
                 checksumInterval,
                 defaults.pendingWritesMax(),

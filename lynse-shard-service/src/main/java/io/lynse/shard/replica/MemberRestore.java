@@ -2,12 +2,12 @@ package io.lynse.shard.replica;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.transfer.CatchUpProgress;
-import io.lynse.shard.transfer.StoredSnapshots;
-import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.StoredCheckpoints;
+import io.lynse.shard.transfer.StoredCheckpoints.RestoreRequest;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.directory.AtomicFile;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,15 +29,15 @@ final class MemberRestore {
     private static final Logger log = LoggerFactory.getLogger(MemberRestore.class);
     private static final String MARKER_FILE = "restored";
 
-    /** Installs a verified snapshot on the member's thread. */
+    /** Installs a verified checkpoint on the member's thread. */
     interface Installation {
         /** Returns a future with false if the member is no longer empty. */
-        CompletableFuture<Boolean> install(SnapshotReceiver receiver);
+        CompletableFuture<Boolean> install(CheckpointReceiver receiver);
     }
 
     private final LocalReplica storage;
     private final RestoreRequest request;
-    private volatile @Nullable SnapshotReceiver receiver;
+    private volatile @Nullable CheckpointReceiver receiver;
     private volatile boolean cancelled;
     private volatile boolean ended;
     private volatile @Nullable String failure;
@@ -58,10 +58,10 @@ final class MemberRestore {
         return (lsn.value() + " " + manifestKey + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    void run(StoredSnapshots source, Installation installation) {
-        try (SnapshotReceiver staging = storage.snapshotReceiver()) {
+    void run(StoredCheckpoints source, Installation installation) {
+        try (CheckpointReceiver staging = storage.checkpointReceiver()) {
             receiver = staging;
-            SnapshotContents contents = source.stage(request, staging, () -> cancelled);
+            CheckpointContents contents = source.stage(request, staging, () -> cancelled);
             if (contents == null) {
                 failure =
                         "the restore was cancelled, because the member has a primary or another"
@@ -104,7 +104,7 @@ final class MemberRestore {
     }
 
     CatchUpProgress progress() {
-        SnapshotReceiver staging = receiver;
+        CheckpointReceiver staging = receiver;
         long done = staging == null ? 0 : staging.bytesDone();
         long total = staging == null ? 0 : staging.bytesTotal();
         return new CatchUpProgress(

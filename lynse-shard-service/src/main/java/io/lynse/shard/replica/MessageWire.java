@@ -14,6 +14,7 @@ import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Accept;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
+import io.lynse.shard.replication.ReplicationMessage.CheckpointRequired;
 import io.lynse.shard.replication.ReplicationMessage.Commit;
 import io.lynse.shard.replication.ReplicationMessage.Compare;
 import io.lynse.shard.replication.ReplicationMessage.Compared;
@@ -28,7 +29,6 @@ import io.lynse.shard.replication.ReplicationMessage.Outvoted;
 import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.wire.v1.MemberMessage;
@@ -86,7 +86,7 @@ final class MessageWire {
                                             .setKeep(keep.value())
                                             .setInherited(inherited.value()))
                             .build();
-            case SnapshotRequired(_, long stream) ->
+            case CheckpointRequired(_, long stream) ->
                     out.setStream(stream)
                             .setTakeFiles(MemberMessage.TakeFiles.getDefaultInstance())
                             .build();
@@ -195,7 +195,7 @@ final class MessageWire {
                             stream,
                             new Lsn(message.getAccept().getKeep()),
                             new Lsn(message.getAccept().getInherited()));
-            case TAKE_FILES -> new SnapshotRequired(fence, stream);
+            case TAKE_FILES -> new CheckpointRequired(fence, stream);
             case FRAME -> frame(fence, stream, message.getFrame());
             case GAP -> new Gap(fence, stream, new Lsn(message.getGap().getNext()));
             case COMMIT ->

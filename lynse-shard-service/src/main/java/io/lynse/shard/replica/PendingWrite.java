@@ -51,8 +51,8 @@ final class PendingWrite implements Payload {
     }
 
     /**
-     * Returns whether the given log admitted this write. That is false if a snapshot has replaced
-     * the log since.
+     * Returns whether the given log admitted this write. That is false if a checkpoint transfer has
+     * replaced the log since.
      */
     boolean wasAdmittedBy(ReplicatedLog current) {
         return log == current;

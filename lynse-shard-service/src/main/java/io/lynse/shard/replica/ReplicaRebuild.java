@@ -2,15 +2,15 @@ package io.lynse.shard.replica;
 
 import io.lynse.model.row.HybridClock;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.replication.MemberCore.NeededSnapshot;
+import io.lynse.shard.replication.MemberCore.NeededCheckpoint;
 import io.lynse.shard.transfer.CatchUp;
 import io.lynse.shard.transfer.CatchUpProgress;
-import io.lynse.shard.transfer.RemoteSnapshotSources;
-import io.lynse.shard.transfer.StoredSnapshots;
-import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.RemoteCheckpointSources;
+import io.lynse.shard.transfer.StoredCheckpoints;
+import io.lynse.shard.transfer.StoredCheckpoints.RestoreRequest;
 import io.lynse.storage.LocalReplica;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,8 +22,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Rebuilds a member's data from a snapshot. Starting or cancelling a transfer can read all staged
- * files or wait for the snapshot source, so these steps run in order on a dedicated thread. Only
+ * Rebuilds a member's data from a checkpoint. Starting or cancelling a transfer can read all staged
+ * files or wait for the checkpoint source, so these steps run in order on a dedicated thread. Only
  * the installation blocks the caller.
  *
  * <p>Except for the progress, it is confined to the member loop.
@@ -34,27 +34,27 @@ public final class ReplicaRebuild implements AutoCloseable {
 
     private final LocalReplica storage;
     private final CatchUp catchUp;
-    private final RemoteSnapshotSources sources;
+    private final RemoteCheckpointSources sources;
     private final HybridClock clock;
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("lynse-rebuild").factory());
-    private volatile StoredSnapshots stored = StoredSnapshots.NONE;
+    private volatile StoredCheckpoints stored = StoredCheckpoints.NONE;
     private volatile @Nullable MemberRestore restore;
     private volatile @Nullable String
             restoreFailure; // shown to coordinators until the next attempt
-    private @Nullable NeededSnapshot fetching;
+    private @Nullable NeededCheckpoint fetching;
     private boolean mayHaveStagedFiles = true; // a previous process may have left staged files
 
     /**
      * Creates the rebuilder.
      *
-     * @param clock advanced past the timestamps of each installed snapshot
+     * @param clock advanced past the timestamps of each installed checkpoint
      */
     public ReplicaRebuild(
             LocalReplica storage,
             CatchUp catchUp,
-            RemoteSnapshotSources sources,
+            RemoteCheckpointSources sources,
             HybridClock clock) {
         this.storage = storage;
         this.catchUp = catchUp;
@@ -63,7 +63,7 @@ public final class ReplicaRebuild implements AutoCloseable {
     }
 
     /** Enables restores from the object store, and returns this object. */
-    public ReplicaRebuild restoringFrom(StoredSnapshots source) {
+    public ReplicaRebuild restoringFrom(StoredCheckpoints source) {
         stored = source;
         return this;
     }
@@ -96,27 +96,27 @@ public final class ReplicaRebuild implements AutoCloseable {
         if (current != null) current.cancel();
     }
 
-    /** Like {@link #install}, for a snapshot from the object store. */
-    void installRestored(SnapshotReceiver receiver) {
+    /** Like {@link #install}, for a checkpoint from the object store. */
+    void installRestored(CheckpointReceiver receiver) {
         storage.install(receiver);
         clock.observe(storage.largestStamp());
     }
 
     /**
-     * Fetches a snapshot. Failures are retried until the transfer completes or is cancelled.
+     * Fetches a checkpoint. Failures are retried until the transfer completes or is cancelled.
      *
-     * @param whenFetched called on another thread when the snapshot is staged; both callbacks must
-     *     hand their work to the member loop
+     * @param whenFetched called on another thread when the checkpoint is staged; both callbacks
+     *     must hand their work to the member loop
      * @param onStartFailure called if the transfer cannot be started; it is not retried
      */
     void fetch(
             String uri,
             Fence fence,
             long stream,
-            Consumer<SnapshotContents> whenFetched,
+            Consumer<CheckpointContents> whenFetched,
             Consumer<RuntimeException> onStartFailure) {
         cancelRestore();
-        fetching = new NeededSnapshot(fence.epoch(), stream);
+        fetching = new NeededCheckpoint(fence.epoch(), stream);
         mayHaveStagedFiles = true;
         runAsync(
                 () -> {
@@ -132,14 +132,14 @@ public final class ReplicaRebuild implements AutoCloseable {
      * Cancels the transfer unless it is the wanted one. The staged files are kept for the next
      * transfer.
      */
-    void cancelUnless(@Nullable NeededSnapshot wanted) {
+    void cancelUnless(@Nullable NeededCheckpoint wanted) {
         if (fetching == null || fetching.equals(wanted)) return;
         fetching = null;
         runAsync(catchUp::cancel);
     }
 
     /**
-     * Replaces the local data, including the log, with the staged snapshot. Blocks until that is
+     * Replaces the local data, including the log, with the staged checkpoint. Blocks until that is
      * done.
      */
     void install(long stream) {
@@ -148,7 +148,7 @@ public final class ReplicaRebuild implements AutoCloseable {
         clock.observe(storage.largestStamp());
     }
 
-    /** Discards staged files and releases the snapshot lease, once this member is in sync. */
+    /** Discards staged files and releases the checkpoint lease, once this member is in sync. */
     void onInSync() {
         restoreFailure = null;
         if (!mayHaveStagedFiles || fetching != null) return;

@@ -23,13 +23,13 @@ import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
-import io.lynse.shard.transfer.StoredSnapshots.RestoreRequest;
+import io.lynse.shard.transfer.StoredCheckpoints.RestoreRequest;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -278,7 +278,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         readableFence = failure != null ? null : core.readableFence();
         LogSession current = storage.current();
         if (current != null) current.followers().setEpoch(core.runtimeState().leadingEpoch());
-        storageState.rebuild().cancelUnless(failure != null ? null : core.neededSnapshot());
+        storageState.rebuild().cancelUnless(failure != null ? null : core.neededCheckpoint());
     }
 
     /** Polls for the conditions that produce no event. May run inline. */
@@ -356,9 +356,9 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
             case Effect.ReadGroup _ -> metadataRequests.submit(assignment().view().group(), null);
             case Effect.Reply(long request, var answer) -> requests.complete(request, answer);
             case Effect.LogMessage logMessage -> logMessage(logMessage);
-            case Effect.FetchSnapshot(var from, var epoch, long stream) ->
+            case Effect.FetchCheckpoint(var from, var epoch, long stream) ->
                     fetch(from, epoch, stream);
-            case Effect.InstallSnapshot(_, long stream) -> install(stream);
+            case Effect.InstallCheckpoint(_, long stream) -> install(stream);
             case Effect.MarkForRebuild(var state, String reason) ->
                     ShortageRetry.run(
                             () -> storageState.markForRebuild(new RebuildMarker(state, reason)),
@@ -374,9 +374,10 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {
         Fence fence = new Fence(assignment().view().group(), epoch);
-        Consumer<SnapshotContents> fetched =
+        Consumer<CheckpointContents> fetched =
                 contents ->
-                        loop.enqueue(new Event.SnapshotFetched(epoch, stream, logState(contents)));
+                        loop.enqueue(
+                                new Event.CheckpointFetched(epoch, stream, logState(contents)));
         storageState
                 .rebuild()
                 .fetch(
@@ -387,7 +388,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                         cause -> loop.execute(() -> onFailure(cause)));
     }
 
-    private static MemberLog.Recovered logState(SnapshotContents contents) {
+    private static MemberLog.Recovered logState(CheckpointContents contents) {
         return new MemberLog.Recovered(
                 contents.firstLsn(),
                 new EpochHistory(contents.epochs()),
@@ -408,8 +409,8 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
             return Optional.of(
                     "the member has other data, which a restore never replaces; use force-promote");
         }
-        // A transfer from a lost primary would occupy the snapshot receiver forever.
-        if (core.neededSnapshot() != null) {
+        // A transfer from a lost primary would occupy the checkpoint receiver forever.
+        if (core.neededCheckpoint() != null) {
             core.restore(MemberLog.Recovered.EMPTY).forEach(this::execute);
             storageState.rebuild().cancelUnless(null);
         }
@@ -418,8 +419,8 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                 .restore(request, receiver -> loop.submit(() -> installRestored(receiver)));
     }
 
-    private boolean installRestored(SnapshotReceiver receiver) {
-        if (!core.isRestorable() || core.neededSnapshot() != null) return false;
+    private boolean installRestored(CheckpointReceiver receiver) {
+        if (!core.isRestorable() || core.neededCheckpoint() != null) return false;
         core.restore(logState(receiver.verified())).forEach(this::execute);
         storage.detach();
         storageState.rebuild().installRestored(receiver);
@@ -534,7 +535,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                         return;
                     }
                     // The entries are already in this node's data files. Only lagging followers
-                    // need them, and those can fetch a snapshot.
+                    // need them, and those can fetch a checkpoint.
                     log.atWarn()
                             .addKeyValue("lsn", at)
                             .addKeyValue("reason", reason)

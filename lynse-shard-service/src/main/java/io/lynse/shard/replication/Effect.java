@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An action that {@link MemberCore} asks its driver to execute. The effects of one event are
- * executed in order. {@link Persist}, {@link Truncate}, {@link InstallSnapshot} and {@link
+ * executed in order. {@link Persist}, {@link Truncate}, {@link InstallCheckpoint} and {@link
  * MarkForRebuild} must be durable before the next effect begins. All other effects may complete
  * asynchronously.
  */
@@ -39,8 +39,8 @@ public sealed interface Effect {
     record Verify(Lsn lsn) implements Effect {}
 
     /**
-     * Marks the local data for rebuild. The marker survives restarts until {@link InstallSnapshot}.
-     * The data is kept, and the log is not trimmed.
+     * Marks the local data for rebuild. The marker survives restarts until {@link
+     * InstallCheckpoint}. The data is kept, and the log is not trimmed.
      */
     record MarkForRebuild(DataIntegrity state, String reason) implements Effect {}
 
@@ -82,16 +82,16 @@ public sealed interface Effect {
     record ReadGroup() implements Effect {}
 
     /**
-     * Fetches a snapshot from the primary, stages it, and verifies it as {@link Verify} does.
-     * {@link Event.SnapshotFetched} follows if the snapshot is intact. The local data is not
-     * changed. Failures are retried for as long as {@link MemberCore#neededSnapshot} returns this
+     * Fetches a checkpoint from the primary, stages it, and verifies it as {@link Verify} does.
+     * {@link Event.CheckpointFetched} follows if the checkpoint is intact. The local data is not
+     * changed. Failures are retried for as long as {@link MemberCore#neededCheckpoint} returns this
      * stream. During that time, the follower keeps notifying the primary that the transfer is in
      * progress.
      */
-    record FetchSnapshot(MemberImage from, Epoch epoch, long stream) implements Effect {}
+    record FetchCheckpoint(MemberImage from, Epoch epoch, long stream) implements Effect {}
 
-    /** Atomically replaces the local data with the snapshot that was fetched for this stream. */
-    record InstallSnapshot(Epoch epoch, long stream) implements Effect {}
+    /** Atomically replaces the local data with the checkpoint that was fetched for this stream. */
+    record InstallCheckpoint(Epoch epoch, long stream) implements Effect {}
 
     record Reply(long request, RequestResult result) implements Effect {}
 

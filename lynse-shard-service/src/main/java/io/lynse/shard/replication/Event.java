@@ -68,7 +68,7 @@ public sealed interface Event {
 
     /**
      * The log is durable up to this LSN. This event is never delivered for an fsync that was
-     * requested before an {@link Effect.Truncate} or {@link Effect.InstallSnapshot}.
+     * requested before an {@link Effect.Truncate} or {@link Effect.InstallCheckpoint}.
      */
     record Fsynced(Lsn upTo) implements Event {}
 
@@ -76,7 +76,7 @@ public sealed interface Event {
 
     /**
      * A checksum entry was applied, and this is the checksum of the state at that entry. This event
-     * is never delivered for a state from before an {@link Effect.InstallSnapshot}.
+     * is never delivered for a state from before an {@link Effect.InstallCheckpoint}.
      */
     record ChecksumComputed(Lsn lsn, Checksum checksum) implements Event {}
 
@@ -107,11 +107,12 @@ public sealed interface Event {
     record Trimmed(Lsn first) implements Event {}
 
     /**
-     * The requested snapshot is complete and staged.
+     * The requested checkpoint is complete and staged.
      *
-     * @param found the log state that this node will have after installing the snapshot
+     * @param found the log state that this node will have after installing the checkpoint
      */
-    record SnapshotFetched(Epoch epoch, long stream, MemberLog.Recovered found) implements Event {}
+    record CheckpointFetched(Epoch epoch, long stream, MemberLog.Recovered found)
+            implements Event {}
 
     /**
      * Starts or cancels a planned switchover. During a switchover the primary rejects new writes,

@@ -30,10 +30,10 @@ final class Follower {
         REPORTED,
         RUNNING,
         /**
-         * The local data is corrupt or marked for rebuild. The follower accepts only a snapshot.
+         * The local data is corrupt or marked for rebuild. The follower accepts only a checkpoint.
          */
         CORRUPT,
-        FETCHING_SNAPSHOT
+        FETCHING_CHECKPOINT
     }
 
     private static final long NO_ROUND = 0; // confirms no read, because read rounds start at 1
@@ -57,7 +57,7 @@ final class Follower {
     private long gapRequestedAtNanos;
     private boolean refused; // a connection to the primary was refused after its last message
     private @Nullable Compare lastCompare; // the latest comparison request
-    // When the follower last reported that the snapshot transfer is in progress.
+    // When the follower last reported that the checkpoint transfer is in progress.
     private long progressReportedAtNanos;
     private boolean idle; // the follower has accepted the idle interval
     private long graceEndNanos; // while idle, the primary's silence counts from this time
@@ -116,8 +116,8 @@ final class Follower {
         return phase == Phase.RUNNING && log.durable().compareTo(inherited) >= 0;
     }
 
-    boolean isFetchingSnapshot() {
-        return phase == Phase.FETCHING_SNAPSHOT;
+    boolean isFetchingCheckpoint() {
+        return phase == Phase.FETCHING_CHECKPOINT;
     }
 
     boolean isIdle() {
@@ -139,12 +139,12 @@ final class Follower {
                 inherited = end;
                 onAccept(keep, out);
             }
-            case ReplicationMessage.SnapshotRequired(_, long number)
+            case ReplicationMessage.CheckpointRequired(_, long number)
                     when number == stream
                             && (phase == Phase.REPORTED || phase == Phase.CORRUPT) -> {
-                phase = Phase.FETCHING_SNAPSHOT;
+                phase = Phase.FETCHING_CHECKPOINT;
                 progressReportedAtNanos = now;
-                out.add(new Effect.FetchSnapshot(primary, fence.epoch(), stream));
+                out.add(new Effect.FetchCheckpoint(primary, fence.epoch(), stream));
             }
             case Frame frame when frame.stream() == stream && phase == Phase.RUNNING ->
                     frame(frame, now, out);
@@ -165,9 +165,9 @@ final class Follower {
             // stream would restart the transfer.
             case Commit(_, long number, _, _)
                     when number == stream
-                            && phase == Phase.FETCHING_SNAPSHOT
+                            && phase == Phase.FETCHING_CHECKPOINT
                             && now - progressReportedAtNanos
-                                    >= settings.snapshotTimeout().toNanos() / 4 -> {
+                                    >= settings.transferTimeout().toNanos() / 4 -> {
                 progressReportedAtNanos = now;
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, NO_ROUND));
             }
@@ -216,19 +216,19 @@ final class Follower {
     }
 
     /**
-     * Installs the fetched snapshot if this stream is still waiting for it, and reports the new log
-     * state. Replication resumes from the last LSN that both logs share.
+     * Installs the fetched checkpoint if this stream is still waiting for it, and reports the new
+     * log state. Replication resumes from the last LSN that both logs share.
      *
      * @return whether the local data was replaced
      */
-    boolean onSnapshotFetched(Event.SnapshotFetched snapshot, Effects out) {
-        if (phase != Phase.FETCHING_SNAPSHOT
-                || snapshot.stream() != stream
-                || !snapshot.epoch().equals(fence.epoch())) {
+    boolean onCheckpointFetched(Event.CheckpointFetched checkpoint, Effects out) {
+        if (phase != Phase.FETCHING_CHECKPOINT
+                || checkpoint.stream() != stream
+                || !checkpoint.epoch().equals(fence.epoch())) {
             return false;
         }
-        out.add(new Effect.InstallSnapshot(fence.epoch(), stream));
-        log.reset(snapshot.found());
+        out.add(new Effect.InstallCheckpoint(fence.epoch(), stream));
+        log.reset(checkpoint.found());
         checksums.clear();
         phase = Phase.REPORTED;
         announcedCommit = Lsn.NONE;
@@ -242,7 +242,7 @@ final class Follower {
      * message on this stream.
      */
     void reportCorruption(Effects out) {
-        if (phase == Phase.FETCHING_SNAPSHOT) return; // the data is already being replaced
+        if (phase == Phase.FETCHING_CHECKPOINT) return; // the data is already being replaced
         phase = Phase.CORRUPT;
         out.send(primary, new ReplicationMessage.Corrupt(fence, stream));
     }

@@ -16,8 +16,8 @@ final class FollowerProgress {
         AWAITING_REPORT,
         /** The logs are reconciled, so the member's durable LSN counts towards commits (rule 7). */
         RUNNING,
-        /** The member is fetching a snapshot. It reports again after installing it. */
-        FETCHING_SNAPSHOT,
+        /** The member is fetching a checkpoint. It reports again after installing it. */
+        FETCHING_CHECKPOINT,
         /**
          * The member's data is corrupt. Its messages on this stream are ignored, and a new stream
          * will start.
@@ -128,7 +128,7 @@ final class FollowerProgress {
     }
 
     /**
-     * Accepts the member's report, also after a snapshot. Later acknowledgements refer to the
+     * Accepts the member's report, also after a checkpoint. Later acknowledgements refer to the
      * reported log.
      */
     void accept(Lsn keep, long now) {
@@ -140,20 +140,20 @@ final class FollowerProgress {
         recordResponse(now);
     }
 
-    void startSnapshot(long now) {
-        phase = Phase.FETCHING_SNAPSHOT;
+    void startCheckpoint(long now) {
+        phase = Phase.FETCHING_CHECKPOINT;
         durable = Lsn.NONE;
         recordResponse(now);
     }
 
     /**
-     * Records a refused connection. A snapshot transfer cannot still be running, so the stream is
+     * Records a refused connection. A checkpoint transfer cannot still be running, so the stream is
      * restarted like an unresponsive one.
      */
     void refused(long now) {
         refused = true;
         endIdle(now);
-        if (phase != Phase.FETCHING_SNAPSHOT) return;
+        if (phase != Phase.FETCHING_CHECKPOINT) return;
         phase = Phase.AWAITING_REPORT;
         streamActiveAtNanos = now;
     }

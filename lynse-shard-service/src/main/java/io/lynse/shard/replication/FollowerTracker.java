@@ -112,7 +112,7 @@ final class FollowerTracker {
     /**
      * Sends heartbeats, and resends entries on stalled streams. Restarts a stream if its member is
      * unresponsive or needs an entry that was trimmed. In the second case, the member's report
-     * shows that it needs a snapshot.
+     * shows that it needs a checkpoint.
      *
      * @param heartbeatDue whether a heartbeat is due
      * @param idle whether a heartbeat offers the idle interval
@@ -162,7 +162,7 @@ final class FollowerTracker {
         return switch (stream.phase()) {
             case AWAITING_REPORT, CORRUPT -> idleNanos >= settings.retry().toNanos();
             case RUNNING -> stream.silenceNanos(now) >= 2 * settings.replicationTimeout().toNanos();
-            case FETCHING_SNAPSHOT -> idleNanos >= settings.snapshotTimeout().toNanos();
+            case FETCHING_CHECKPOINT -> idleNanos >= settings.transferTimeout().toNanos();
         };
     }
 

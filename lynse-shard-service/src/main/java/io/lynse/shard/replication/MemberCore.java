@@ -113,10 +113,10 @@ public final class MemberCore {
                 stepDown(reason, out);
                 forgetPrimary(reason, out);
             }
-            // If another stream has started in the meantime, installing the snapshot would lose the
-            // entries received on it.
-            case Event.SnapshotFetched fetched -> {
-                if (follower != null && follower.onSnapshotFetched(fetched, out)) {
+            // If another stream has started in the meantime, installing the checkpoint would lose
+            // the entries received on it.
+            case Event.CheckpointFetched fetched -> {
+                if (follower != null && follower.onCheckpointFetched(fetched, out)) {
                     integrity = DataIntegrity.INTACT;
                     corruptionReason = "";
                 }
@@ -316,18 +316,18 @@ public final class MemberCore {
     public record InSyncMembers(Epoch epoch, Lsn committed, List<MemberImage> members) {}
 
     /**
-     * Returns the stream whose snapshot is being fetched or is ready to be installed, or null if no
-     * snapshot is needed.
+     * Returns the stream whose checkpoint is being fetched or is ready to be installed, or null if
+     * no checkpoint is needed.
      */
-    public @Nullable NeededSnapshot neededSnapshot() {
+    public @Nullable NeededCheckpoint neededCheckpoint() {
         Follower current = follower;
-        return current != null && current.isFetchingSnapshot()
-                ? new NeededSnapshot(current.epoch(), current.stream())
+        return current != null && current.isFetchingCheckpoint()
+                ? new NeededCheckpoint(current.epoch(), current.stream())
                 : null;
     }
 
-    /** Identifies the stream that needs a snapshot. See {@link Effect.FetchSnapshot}. */
-    public record NeededSnapshot(Epoch epoch, long stream) {}
+    /** Identifies the stream that needs a checkpoint. See {@link Effect.FetchCheckpoint}. */
+    public record NeededCheckpoint(Epoch epoch, long stream) {}
 
     private void onMessage(MemberImage from, ReplicationMessage message, long nanos, Effects out) {
         PersistentState persistent = runtime.persistent();
@@ -509,7 +509,7 @@ public final class MemberCore {
     }
 
     /**
-     * Marks the local data for rebuild. A replica then accepts only a snapshot. A primary keeps
+     * Marks the local data for rebuild. A replica then accepts only a checkpoint. A primary keeps
      * serving the data that it can read until an intact member is promoted, because there may be no
      * such member. If the data is lost, the member serves nothing.
      */

@@ -433,7 +433,7 @@ final class Primary {
     private void onAck(FollowerProgress stream, Ack ack, long now, Effects out) {
         boolean firstAck = !stream.isRunning();
         // A delayed Ack for data that is being replaced.
-        if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return;
+        if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_CHECKPOINT) return;
         stream.markRunning();
         if (ack.idle()) {
             stream.beginIdle(now + settings.idleGraceNanos());

@@ -5,14 +5,14 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage.Accept;
+import io.lynse.shard.replication.ReplicationMessage.CheckpointRequired;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides, on the primary, how each replica is reconciled. A replica either truncates its log to
- * match the primary's, or is rebuilt from a snapshot. If a replica has applied entries that the
+ * match the primary's, or is rebuilt from a checkpoint. If a replica has applied entries that the
  * primary lacks, the primary yields to that replica instead.
  *
  * <p>Owned by one {@link Primary}.
@@ -26,7 +26,7 @@ final class ReplicaRepair {
     private final InSyncSetTracker inSyncTracker;
     private final ChecksumComparisons comparisons;
     private final StaleDiskDetector staleDiskDetector;
-    // The primary's own data is corrupt: it serves until it is replaced, but sends no snapshots.
+    // The primary's own data is corrupt: it serves until it is replaced, but sends no checkpoints.
     private boolean corrupt;
     private boolean yielded; // the primary is ready to step down for a member that is ahead of it
 
@@ -150,7 +150,7 @@ final class ReplicaRepair {
     /** Handles a member's report that its data is corrupt or marked for rebuild. */
     void onCorruptionReported(FollowerProgress stream, long now, Effects out) {
         // A delayed report from before the rebuild began.
-        if (stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return;
+        if (stream.phase() == FollowerProgress.Phase.FETCHING_CHECKPOINT) return;
         boolean inSync = inSyncTracker.contains(stream.member());
         boolean insteadOfReport =
                 stream.phase() == FollowerProgress.Phase.AWAITING_REPORT && !stream.accepted();
@@ -177,8 +177,8 @@ final class ReplicaRepair {
         } else if (corrupt) {
             stream.recordResponse(now); // the member waits for a primary with intact data
         } else {
-            stream.startSnapshot(now);
-            out.send(stream.member(), new SnapshotRequired(fence, stream.streamNumber()));
+            stream.startCheckpoint(now);
+            out.send(stream.member(), new CheckpointRequired(fence, stream.streamNumber()));
         }
     }
 }

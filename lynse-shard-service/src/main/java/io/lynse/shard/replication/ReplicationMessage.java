@@ -51,10 +51,10 @@ public sealed interface ReplicationMessage {
             implements ReplicationMessage {}
 
     /**
-     * The follower must fetch a snapshot, because the primary's log lacks entries that the follower
-     * needs, or the follower's data is unusable.
+     * The follower must fetch a checkpoint, because the primary's log lacks entries that the
+     * follower needs, or the follower's data is unusable.
      */
-    record SnapshotRequired(Fence fence, long stream) implements ReplicationMessage {}
+    record CheckpointRequired(Fence fence, long stream) implements ReplicationMessage {}
 
     /**
      * A part of a log entry.

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param idleDelay how long the log must be unchanged before the primary offers the {@linkplain
  *     #idleHeartbeat idle interval}
  * @param retry the delay before an unanswered proposal, report or read is repeated
- * @param snapshotTimeout how long a member that is fetching a snapshot may be unresponsive before
+ * @param transferTimeout how long a member that is fetching a checkpoint may be unresponsive before
  *     its stream is restarted; the member reports four times per timeout
  * @param handOverTimeout how long a primary rejects writes for a switchover before it accepts them
  *     again
@@ -26,7 +26,7 @@ public record ReplicationSettings(
         Duration heartbeat,
         Duration idleDelay,
         Duration retry,
-        Duration snapshotTimeout,
+        Duration transferTimeout,
         Duration handOverTimeout,
         Duration checksumInterval,
         int pendingWritesMax,

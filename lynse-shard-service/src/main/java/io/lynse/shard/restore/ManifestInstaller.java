@@ -12,14 +12,14 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.objectstore.store.ParallelTransfers;
-import io.lynse.shard.transfer.StoredSnapshots;
+import io.lynse.shard.transfer.StoredCheckpoints;
 import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.transfer.CheckpointContents;
 import io.lynse.storage.transfer.CheckpointManifest;
-import io.lynse.storage.transfer.CorruptSnapshotException;
+import io.lynse.storage.transfer.CheckpointReceiver;
+import io.lynse.storage.transfer.CorruptCheckpointException;
 import io.lynse.storage.transfer.IncomingFiles.AppendResult;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +39,14 @@ import java.util.stream.Collectors;
 
 /**
  * Fetches the checkpoint of a manifest from the object store. The files pass through the {@link
- * SnapshotReceiver}, so the replica is unchanged until all of them are verified, and a later
+ * CheckpointReceiver}, so the replica is unchanged until all of them are verified, and a later
  * attempt reuses the staged files. Blocks in the store stay there; their existence and length are
  * checked, and the checksums of the first ones.
  *
  * <p>All methods block. They throw {@link ObjectStoreException}, whose message names the object and
  * the fix.
  */
-public final class ManifestInstaller implements StoredSnapshots {
+public final class ManifestInstaller implements StoredCheckpoints {
     private static final int CHUNK_BYTES = 1 << 18;
 
     /**
@@ -61,17 +61,17 @@ public final class ManifestInstaller implements StoredSnapshots {
         this.store = store;
     }
 
-    /** Returns the snapshots of a process, which may have no object store. */
-    public static StoredSnapshots of(ConfiguredStore configured) {
+    /** Returns the checkpoints of a process, which may have no object store. */
+    public static StoredCheckpoints of(ConfiguredStore configured) {
         return configured
                 .store()
-                .<StoredSnapshots>map(ManifestInstaller::new)
-                .orElse(StoredSnapshots.NONE);
+                .<StoredCheckpoints>map(ManifestInstaller::new)
+                .orElse(StoredCheckpoints.NONE);
     }
 
     @Override
-    public @Nullable SnapshotContents stage(
-            RestoreRequest request, SnapshotReceiver receiver, BooleanSupplier cancelled) {
+    public @Nullable CheckpointContents stage(
+            RestoreRequest request, CheckpointReceiver receiver, BooleanSupplier cancelled) {
         return stage(
                 new BucketReader(store).manifestOrCopy(request.manifestKey()),
                 request.lossReportKey(),
@@ -86,10 +86,10 @@ public final class ManifestInstaller implements StoredSnapshots {
      *     out
      * @return the checkpoint's contents, or null if {@code cancelled} returned true
      */
-    public @Nullable SnapshotContents stage(
+    public @Nullable CheckpointContents stage(
             StoredManifest manifest,
             @Nullable String lossReportKey,
-            SnapshotReceiver receiver,
+            CheckpointReceiver receiver,
             BooleanSupplier cancelled) {
         boolean lossAccepted = lossReportKey != null;
         Map<String, LostObject> lost = new ConcurrentSkipListMap<>();
@@ -131,7 +131,7 @@ public final class ManifestInstaller implements StoredSnapshots {
         }
         try {
             return receiver.verify(cancelled);
-        } catch (CorruptSnapshotException unusable) {
+        } catch (CorruptCheckpointException unusable) {
             receiver.discard();
             throw corrupt(manifest.key(), unusable.getMessage() + "; restore another backup");
         }
@@ -234,7 +234,7 @@ public final class ManifestInstaller implements StoredSnapshots {
     /** Fetches the parts of one object with a single GET, and discards the bytes between them. */
     private void fetch(
             List<MissingPart> parts,
-            SnapshotReceiver receiver,
+            CheckpointReceiver receiver,
             Consumer<ManifestFile> onCorrupt,
             BooleanSupplier cancelled) {
         if (cancelled.getAsBoolean()) return;

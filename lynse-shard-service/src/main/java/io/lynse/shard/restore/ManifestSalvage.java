@@ -6,7 +6,7 @@ import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DirectoryLayout;
-import io.lynse.storage.transfer.SnapshotSalvage;
+import io.lynse.storage.transfer.CheckpointSalvage;
 import io.lynse.streams.StreamSalvage;
 
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class ManifestSalvage {
     }
 
     /** Adapts the staged files, and returns a description of each loss. */
-    List<String> apply(SnapshotSalvage staged) {
+    List<String> apply(CheckpointSalvage staged) {
         Set<CollectionId> emptied =
                 lostDirectories.stream()
                         .filter(each -> !each.equals(LOG))

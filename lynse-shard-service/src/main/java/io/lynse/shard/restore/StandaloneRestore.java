@@ -26,8 +26,8 @@ import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.EpochEnd;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.streams.StreamDataset;
 
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ public final class StandaloneRestore implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
     private volatile @Nullable StoredBackup source;
-    private volatile @Nullable SnapshotReceiver receiver;
+    private volatile @Nullable CheckpointReceiver receiver;
     private volatile String failure = "";
     private volatile boolean running;
     private volatile List<String> missing = List.of();
@@ -228,11 +228,11 @@ public final class StandaloneRestore implements AutoCloseable {
     }
 
     private void attempt(ObjectStore store, StoredManifest manifest, boolean lossAccepted) {
-        try (SnapshotReceiver staging = storage.snapshotReceiver()) {
+        try (CheckpointReceiver staging = storage.checkpointReceiver()) {
             receiver = staging;
             String self = storage.nodeId().value();
             String report = lossAccepted ? BucketLayout.groupLosses(self, manifest.group()) : null;
-            SnapshotContents contents =
+            CheckpointContents contents =
                     new ManifestInstaller(store)
                             .stage(manifest, report, staging, () -> closed.getCount() == 0);
             if (contents == null) return;
@@ -271,7 +271,7 @@ public final class StandaloneRestore implements AutoCloseable {
     /** Describes the running restore, or returns empty if there is none. */
     public Optional<String> progress() {
         if (!running) return Optional.empty();
-        SnapshotReceiver staging = receiver;
+        CheckpointReceiver staging = receiver;
         return Optional.of(
                 "this node is being restored from the object store"
                         + (staging == null

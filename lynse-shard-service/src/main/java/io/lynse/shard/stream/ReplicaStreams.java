@@ -9,7 +9,7 @@ import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.query.execution.ShardQueryExecutor;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.Store;
 import io.lynse.streams.StreamDataset;
@@ -57,8 +57,8 @@ public final class ReplicaStreams {
 
     /** Returns the sizes of the streams, or empty if the replica cannot read them now. */
     public Optional<List<StreamSummary>> summaries() {
-        try (EventSnapshot snapshot = events().snapshot()) {
-            return Optional.of(snapshot.streams());
+        try (EventView view = events().view()) {
+            return Optional.of(view.streams());
         } catch (LynseException unavailable) {
             return Optional.empty();
         }

@@ -2,8 +2,8 @@ package io.lynse.shard.transfer;
 
 import io.lynse.model.request.Deadline;
 import io.lynse.storage.LocalReplica;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 
 /**
  * Executes {@code Effect.FetchFiles} and {@code Effect.InstallFiles}: fetches and installs a
- * snapshot to rebuild this member. One fetch runs at a time, on its own thread, and belongs to one
- * replication stream. A new fetch cancels the previous one and reuses the data that it staged. This
- * class is thread-safe.
+ * checkpoint to rebuild this member. One fetch runs at a time, on its own thread, and belongs to
+ * one replication stream. A new fetch cancels the previous one and reuses the data that it staged.
+ * This class is thread-safe.
  */
 public final class CatchUp implements AutoCloseable {
 
@@ -24,7 +24,7 @@ public final class CatchUp implements AutoCloseable {
 
     /**
      * How long the lease is renewed after a fetch, so that the source retains the log after the
-     * snapshot. The limit is needed because some replicas never become in sync, such as
+     * checkpoint. The limit is needed because some replicas never become in sync, such as
      * asynchronous ones.
      */
     private static final Duration LOG_CATCH_UP_MAX = Duration.ofHours(1);
@@ -32,25 +32,25 @@ public final class CatchUp implements AutoCloseable {
     private final LocalReplica storage;
     private final Duration renewInterval;
     private volatile @Nullable Transfer running; // written only while holding the lock
-    private @Nullable Transfer installed; // its snapshot lease is still held
+    private @Nullable Transfer installed; // its checkpoint lease is still held
 
     private final class Transfer {
         private final long stream;
-        private final SnapshotReceiver receiver;
-        private final SnapshotFetch fetch;
+        private final CheckpointReceiver receiver;
+        private final CheckpointFetch fetch;
         private final Thread thread;
         private final Thread renewer =
                 Thread.ofVirtual().name("snapshot-lease-renewer").unstarted(this::renewLease);
         private volatile boolean fetched;
 
         Transfer(
-                RemoteSnapshotSource source,
+                RemoteCheckpointSource source,
                 long stream,
-                SnapshotReceiver receiver,
-                Consumer<SnapshotContents> onFetched) {
+                CheckpointReceiver receiver,
+                Consumer<CheckpointContents> onFetched) {
             this.stream = stream;
             this.receiver = receiver;
-            fetch = new SnapshotFetch(receiver, source);
+            fetch = new CheckpointFetch(receiver, source);
             thread =
                     Thread.ofPlatform()
                             .daemon()
@@ -58,10 +58,10 @@ public final class CatchUp implements AutoCloseable {
                             .unstarted(() -> run(onFetched));
         }
 
-        private void run(Consumer<SnapshotContents> onFetched) {
+        private void run(Consumer<CheckpointContents> onFetched) {
             renewer.start();
             try {
-                SnapshotContents contents = fetch.run();
+                CheckpointContents contents = fetch.run();
                 if (contents == null) return;
                 fetched = true;
                 log.atInfo()
@@ -77,9 +77,9 @@ public final class CatchUp implements AutoCloseable {
         }
 
         /**
-         * Renews the lease, including while the snapshot is verified and while this member replays
-         * the log after it. Under steady writes that log exceeds what the source retains for a
-         * follower, and the rebuild would have to start over.
+         * Renews the lease, including while the checkpoint is verified and while this member
+         * replays the log after it. Under steady writes that log exceeds what the source retains
+         * for a follower, and the rebuild would have to start over.
          */
         private void renewLease() {
             try {
@@ -126,29 +126,29 @@ public final class CatchUp implements AutoCloseable {
     }
 
     /**
-     * Starts fetching a snapshot. Cancels any running fetch and waits briefly for it to end.
+     * Starts fetching a checkpoint. Cancels any running fetch and waits briefly for it to end.
      *
-     * @param stream the replication stream that needs the snapshot
-     * @param onFetched called on another thread when the snapshot is staged and verified, but not
+     * @param stream the replication stream that needs the checkpoint
+     * @param onFetched called on another thread when the checkpoint is staged and verified, but not
      *     after {@link #cancel}; it must only hand the result over, and must not call back into
      *     this class
      */
     public synchronized void fetch(
-            RemoteSnapshotSource source, long stream, Consumer<SnapshotContents> onFetched) {
+            RemoteCheckpointSource source, long stream, Consumer<CheckpointContents> onFetched) {
         cancel();
-        // The leased snapshot is older than the one needed now.
+        // The leased checkpoint is older than the one needed now.
         if (installed != null) installed.releaseLease();
         installed = null;
-        running = new Transfer(source, stream, storage.snapshotReceiver(), onFetched);
+        running = new Transfer(source, stream, storage.checkpointReceiver(), onFetched);
         running.thread.start();
         log.atInfo().addKeyValue("stream", stream).log("fetching a snapshot from another member");
     }
 
     /**
-     * Replaces this node's data with the fetched snapshot, and blocks until that is done. See
+     * Replaces this node's data with the fetched checkpoint, and blocks until that is done. See
      * {@link LocalReplica#install}.
      *
-     * @throws IllegalStateException if no snapshot was fetched for that stream
+     * @throws IllegalStateException if no checkpoint was fetched for that stream
      */
     public synchronized void install(long stream) {
         Transfer current = running;
@@ -173,7 +173,7 @@ public final class CatchUp implements AutoCloseable {
     /**
      * Releases the lease and deletes the staged data once this member has caught up. Do not call it
      * earlier: until the stream runs, only the lease makes the source retain the log after the
-     * snapshot.
+     * checkpoint.
      */
     public synchronized void discard() {
         Transfer current = running;
@@ -181,7 +181,7 @@ public final class CatchUp implements AutoCloseable {
         installed = null;
         cancel();
         if (leaseHolder != null) leaseHolder.releaseLease();
-        storage.snapshotReceiver().discard();
+        storage.checkpointReceiver().discard();
     }
 
     public CatchUpProgress progress() {

@@ -3,11 +3,11 @@ package io.lynse.shard.transfer;
 import java.time.Duration;
 
 /**
- * The settings for rebuilding replicas from snapshots. Defaults are defined only here.
+ * The settings for rebuilding replicas from checkpoints. Defaults are defined only here.
  *
- * @param bytesPerSecond the total rate at which a node sends snapshots to all receivers
- * @param leaseTimeout how long a snapshot lease lasts without a request from its receiver
- * @param receiversMax the maximum number of concurrent snapshot leases, one per receiver
+ * @param bytesPerSecond the total rate at which a node sends checkpoints to all receivers
+ * @param leaseTimeout how long a checkpoint lease lasts without a request from its receiver
+ * @param receiversMax the maximum number of concurrent checkpoint leases, one per receiver
  */
 public record CatchUpSettings(long bytesPerSecond, Duration leaseTimeout, int receiversMax) {
 

@@ -4,8 +4,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.objectstore.store.ObjectStore.ObjectContent;
 import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.storage.transfer.FileChecksum;
-import io.lynse.storage.transfer.SnapshotLease;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +14,20 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * One file of a snapshot lease as the content of an upload. The checksum is computed from the bytes
- * that the store reads, and a corrupt file fails before its last bytes are returned. A corrupt file
- * therefore never becomes an object.
+ * One file of a checkpoint lease as the content of an upload. The checksum is computed from the
+ * bytes that the store reads, and a corrupt file fails before its last bytes are returned. A
+ * corrupt file therefore never becomes an object.
  */
 final class LeasedFile implements ObjectContent {
     private static final int BUFFER_BYTES = 1 << 18;
 
-    private final SnapshotLease lease;
+    private final CheckpointLease lease;
     private final int index;
     private final CheckpointFile file;
     private final FileChecksum checksum;
     private volatile @Nullable LynseException failure;
 
-    LeasedFile(SnapshotLease lease, int index) {
+    LeasedFile(CheckpointLease lease, int index) {
         this.lease = lease;
         this.index = index;
         file = lease.manifest().files().get(index);

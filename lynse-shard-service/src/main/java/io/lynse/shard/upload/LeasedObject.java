@@ -1,9 +1,9 @@
 package io.lynse.shard.upload;
 
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.objectstore.store.ObjectStore.ObjectContent;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -17,13 +17,14 @@ import java.util.stream.IntStream;
 
 /** The files of one planned object as the content of an upload. It reads one file at a time. */
 final class LeasedObject implements ObjectContent {
-    private final List<SnapshotFile> files;
+    private final List<CheckpointFileInfo> files;
     private final List<LeasedFile> contents;
 
     /**
      * @param indexes the result of {@link #indexes} for the lease
      */
-    LeasedObject(SnapshotLease lease, Map<SnapshotFile, Integer> indexes, PlannedObject object) {
+    LeasedObject(
+            CheckpointLease lease, Map<CheckpointFileInfo, Integer> indexes, PlannedObject object) {
         files = object.files();
         contents =
                 files.stream()
@@ -35,8 +36,8 @@ final class LeasedObject implements ObjectContent {
     }
 
     /** Returns the files of a lease in their order, each with its index. */
-    static Map<SnapshotFile, Integer> indexes(SnapshotLease lease) {
-        var indexes = new LinkedHashMap<SnapshotFile, Integer>();
+    static Map<CheckpointFileInfo, Integer> indexes(CheckpointLease lease) {
+        var indexes = new LinkedHashMap<CheckpointFileInfo, Integer>();
         lease.manifest()
                 .files()
                 .forEach(file -> indexes.put(ManifestPublisher.file(file), indexes.size()));
@@ -44,7 +45,7 @@ final class LeasedObject implements ObjectContent {
     }
 
     /** Returns the corrupt or unreadable file that has failed the upload, if any. */
-    Optional<SnapshotFile> corruptFile() {
+    Optional<CheckpointFileInfo> corruptFile() {
         return IntStream.range(0, files.size())
                 .filter(i -> contents.get(i).isCorrupt())
                 .mapToObj(files::get)

@@ -11,10 +11,10 @@ import io.lynse.objectstore.layout.CorruptionMarks;
 import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.LostObjects.LostObject;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.PackPolicy.FileKind;
@@ -25,7 +25,7 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.DirectoryLayout;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 import io.lynse.streams.StreamSalvage;
 import io.lynse.streams.segment.SegmentObject;
@@ -63,7 +63,7 @@ final class ManifestPublisher {
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
     private int uploadsUntilCheck;
     private @Nullable StoredManifest restorePoint; // The last one that was read or published.
-    private final Set<SnapshotFile> corruptSegments = ConcurrentHashMap.newKeySet();
+    private final Set<CheckpointFileInfo> corruptSegments = ConcurrentHashMap.newKeySet();
     private Set<String> omittedKeys = Set.of(); // The corrupt segments that the last upload lacks.
     private volatile String losses = "";
     private volatile int missingObjects;
@@ -292,7 +292,7 @@ final class ManifestPublisher {
         StoredManifest manifest;
         var corrupt = new HashSet<String>();
         Lsn erased = source.erasedLsn();
-        try (SnapshotLease lease = source.lease()) {
+        try (CheckpointLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
             manifest =
                     uploadFiles(lease, erased, corrupt)
@@ -337,7 +337,7 @@ final class ManifestPublisher {
     }
 
     /** Makes the first attempt of the epoch reuse the restore point's files, if that is safe. */
-    private void inherit(Set<SnapshotFile> files) {
+    private void inherit(Set<CheckpointFileInfo> files) {
         StoredManifest previous = restorePoint;
         if (plan().hasStarted()
                 || previous == null
@@ -352,7 +352,7 @@ final class ManifestPublisher {
     }
 
     /** The log and the stream manifest are not packed, because much other data depends on them. */
-    private FileKind kind(SnapshotFile file) {
+    private FileKind kind(CheckpointFileInfo file) {
         String path = file.path();
         if (StreamSalvage.isStreamFile(path)) {
             return StreamSalvage.isSegment(path) && !corruptSegments.contains(file)
@@ -363,8 +363,8 @@ final class ManifestPublisher {
     }
 
     /** Adds the keys of corrupt log segments to {@code corrupt}. */
-    private UploadPlan uploadFiles(SnapshotLease lease, Lsn erased, Set<String> corrupt) {
-        Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
+    private UploadPlan uploadFiles(CheckpointLease lease, Lsn erased, Set<String> corrupt) {
+        Map<CheckpointFileInfo, Integer> indexes = LeasedObject.indexes(lease);
         corruptSegments.retainAll(indexes.keySet());
         // A stored pack already prevents a rollback.
         boolean packs = source.allowsPacks() || (restorePoint != null && restorePoint.hasPacks());
@@ -402,8 +402,8 @@ final class ManifestPublisher {
             store.put(object.key(), object.bytes(), content);
             return true;
         } catch (ObjectStoreException failed) {
-            SnapshotFile corrupt = content.corruptFile().orElse(null);
-            SnapshotFile segment =
+            CheckpointFileInfo corrupt = content.corruptFile().orElse(null);
+            CheckpointFileInfo segment =
                     corrupt != null && StreamSalvage.isSegment(corrupt.path()) ? corrupt : null;
             // A scrub replaces the stream manifest and the id files from memory.
             if (corrupt != null && segment == null && StreamSalvage.isStreamFile(corrupt.path()))
@@ -421,7 +421,7 @@ final class ManifestPublisher {
     }
 
     /** Returns false unless an earlier upload has stored the file before it became corrupt. */
-    private boolean copyFromRestorePoint(SnapshotFile file, String key) {
+    private boolean copyFromRestorePoint(CheckpointFileInfo file, String key) {
         if (restorePoint == null) return false;
         ManifestFile stored =
                 restorePoint.files().stream()
@@ -442,8 +442,9 @@ final class ManifestPublisher {
         return true;
     }
 
-    static SnapshotFile file(CheckpointFile file) {
-        return new SnapshotFile(file.path(), file.bytes(), file.checksummedBytes(), file.crc32());
+    static CheckpointFileInfo file(CheckpointFile file) {
+        return new CheckpointFileInfo(
+                file.path(), file.bytes(), file.checksummedBytes(), file.crc32());
     }
 
     static ManifestBlock block(StreamInventory.InventoryBlock block) {

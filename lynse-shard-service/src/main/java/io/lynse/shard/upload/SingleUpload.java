@@ -1,13 +1,13 @@
 package io.lynse.shard.upload;
 
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ParallelTransfers;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 
 import java.time.Instant;
@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Uploads one snapshot to a prefix that has no other writer and no earlier upload. */
+/** Uploads one checkpoint to a prefix that has no other writer and no earlier upload. */
 public final class SingleUpload {
     private SingleUpload() {}
 
-    /** Stores the snapshot's files. Returns their manifest, which is not stored. */
+    /** Stores the checkpoint's files. Returns their manifest, which is not stored. */
     public static StoredManifest run(
-            ObjectStore store, UploadTarget target, SnapshotLease lease, Instant completeUntil) {
+            ObjectStore store, UploadTarget target, CheckpointLease lease, Instant completeUntil) {
         StreamInventory inventory = StreamInventory.of(lease);
-        Map<SnapshotFile, Integer> indexes = LeasedObject.indexes(lease);
-        // The release of the cluster that will restore the snapshot is unknown.
+        Map<CheckpointFileInfo, Integer> indexes = LeasedObject.indexes(lease);
+        // The release of the cluster that will restore the checkpoint is unknown.
         UploadPlan plan =
                 UploadPlan.start(target.cluster(), target.group(), target.epoch())
                         .next(List.copyOf(indexes.keySet()), PackPolicy.NO_PACKS);

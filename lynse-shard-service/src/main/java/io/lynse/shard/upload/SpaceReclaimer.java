@@ -4,7 +4,7 @@ import io.lynse.objectstore.policy.DroppedData;
 import io.lynse.objectstore.policy.GarbageScan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 
 import org.jspecify.annotations.Nullable;
@@ -83,7 +83,7 @@ final class SpaceReclaimer {
 
     private DroppedData observe(UploadTarget target) {
         source.requireIntact();
-        try (SnapshotLease lease = source.lease()) {
+        try (CheckpointLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
             Set<Long> blocks =
                     inventory.blocks().stream()

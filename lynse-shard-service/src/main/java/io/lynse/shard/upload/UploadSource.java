@@ -19,7 +19,7 @@ import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.LogFrame;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.LogTrimmedException;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.wire.v1.EntryType;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The member whose data is uploaded: its role, its log and its snapshots. Thread-safe. */
+/** The member whose data is uploaded: its role, its log and its checkpoints. Thread-safe. */
 final class UploadSource implements AutoCloseable {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -168,11 +168,11 @@ final class UploadSource implements AutoCloseable {
     }
 
     /** Takes a checkpoint. The storage ends the lease when it closes. */
-    SnapshotLease lease() {
+    CheckpointLease lease() {
         storageLock.lock();
         try {
             if (closed) throw unavailable("this node is stopping");
-            return storage.leaseSnapshotFor("the object store");
+            return storage.leaseCheckpointFor("the object store");
         } finally {
             storageLock.unlock();
         }

@@ -122,7 +122,7 @@ class ShardSettingsTest {
     }
 
     @Test
-    void bindsSnapshotRate() {
+    void bindsTransferRate() {
         assertThat(new MemberSettingsFactory(bind(Map.of())).catchUp())
                 .isEqualTo(CatchUpSettings.DEFAULT);
         assertThat(

@@ -10,7 +10,7 @@ import io.lynse.model.version.FormatLevel;
 import io.lynse.model.version.ProductVersion;
 import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.metadata.SnapshotFormatCheck;
+import io.lynse.shard.metadata.RaftSnapshotFormatCheck;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.streams.StreamFormat;
 import io.lynse.streams.StreamResources;
@@ -107,11 +107,11 @@ class NewerDataIT {
     @Test
     void raftSnapshot() throws IOException {
         Path file = Files.createDirectories(directory.resolve("group/sm")).resolve("snapshot.1_20");
-        Files.write(file, snapshot(FormatLevel.CURRENT));
-        SnapshotFormatCheck.requireSupported(directory);
-        Files.write(file, snapshot(FormatLevel.CURRENT + 1));
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT));
+        RaftSnapshotFormatCheck.requireSupported(directory);
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT + 1));
 
-        assertRefused(() -> SnapshotFormatCheck.requireSupported(directory), file);
+        assertRefused(() -> RaftSnapshotFormatCheck.requireSupported(directory), file);
     }
 
     @Test
@@ -136,10 +136,12 @@ class NewerDataIT {
     @Test
     void aCorruptVersionIsNotMistakenForANewerRelease() throws IOException {
         Files.writeString(directory.resolve("placement"), "LYNSEPLACEMENT3\n1\n1\n00000000\n");
-        Path snapshots = Files.createDirectories(directory.resolve("metadata/group/sm"));
-        Path file = Files.write(snapshots.resolve("snapshot.1_20"), snapshot(FormatLevel.CURRENT));
+        Path raftSnapshots = Files.createDirectories(directory.resolve("metadata/group/sm"));
+        Path file =
+                Files.write(
+                        raftSnapshots.resolve("snapshot.1_20"), raftSnapshot(FormatLevel.CURRENT));
         MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        Files.write(file, snapshot(FormatLevel.CURRENT + 1));
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT + 1));
 
         assertThatCode(() -> HostDirectory.requireSupported(directory)).doesNotThrowAnyException();
     }
@@ -173,7 +175,7 @@ class NewerDataIT {
         return hashes;
     }
 
-    private static byte[] snapshot(int formatLevel) {
+    private static byte[] raftSnapshot(int formatLevel) {
         return OwnerSnapshot.newBuilder()
                 .setImage(MetadataImage.newBuilder().setFormatLevel(formatLevel))
                 .build()

@@ -15,7 +15,7 @@ import io.lynse.model.collection.CollectionId;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
 import io.lynse.model.logs.StreamPattern;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.entry.ApplyResult;
@@ -86,8 +86,8 @@ class VectorsWithStreamsIT {
         assertThatThrownBy(() -> Engine.open(EngineSettings.of(directory)))
                 .isInstanceOf(StorageOpenException.class);
         try (Engine engine = open();
-                EventSnapshot snapshot = streams(engine).snapshot()) {
-            assertThat(snapshot.chunks("main", 0, 0, 0).getFirst().open().raw(0)).isEqualTo("line");
+                EventView view = streams(engine).view()) {
+            assertThat(view.chunks("main", 0, 0, 0).getFirst().open().raw(0)).isEqualTo("line");
             assertThat(engine.catalog().collections()).hasSize(1);
             assertThat(engine.largestCollectionId()).isEqualTo(1);
             assertThat(create(engine, "reserved", Long.MAX_VALUE))
@@ -147,8 +147,8 @@ class VectorsWithStreamsIT {
             append(engine);
         }
         try (Engine engine = open();
-                EventSnapshot snapshot = streams(engine).snapshot()) {
-            assertThat(snapshot.streams().getFirst().events()).isEqualTo(2);
+                EventView view = streams(engine).view()) {
+            assertThat(view.streams().getFirst().events()).isEqualTo(2);
         }
     }
 

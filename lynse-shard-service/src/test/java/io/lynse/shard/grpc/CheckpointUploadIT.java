@@ -24,7 +24,7 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.shard.upload.UploadResources;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MemberRef;
@@ -195,7 +195,7 @@ class CheckpointUploadIT extends PromotedShard {
         var gets = new AtomicInteger();
         store.beforeGet = awaitingSecondRequest().andThen(_ -> gets.incrementAndGet());
         try (RunningShard empty = RunningShard.open(other);
-                SnapshotReceiver receiver = empty.engine.storage().snapshotReceiver()) {
+                CheckpointReceiver receiver = empty.engine.storage().checkpointReceiver()) {
             assertThat(new ManifestInstaller(store).stage(manifest, null, receiver, () -> false))
                     .isNotNull();
         }
@@ -220,7 +220,7 @@ class CheckpointUploadIT extends PromotedShard {
         var installer = new ManifestInstaller(store);
         String losses = BucketLayout.groupLosses("restored", GROUP);
         try (RunningShard empty = RunningShard.open(other);
-                SnapshotReceiver receiver = empty.engine.storage().snapshotReceiver()) {
+                CheckpointReceiver receiver = empty.engine.storage().checkpointReceiver()) {
             assertThatThrownBy(() -> installer.stage(manifest, null, receiver, () -> false))
                     .hasMessageContaining(file.key());
             assertThat(installer.stage(manifest, losses, receiver, () -> false)).isNotNull();

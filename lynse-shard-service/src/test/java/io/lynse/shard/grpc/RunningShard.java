@@ -19,8 +19,8 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.row.HybridClock;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.replication.GrpcCheckpointSources;
 import io.lynse.shard.grpc.replication.GrpcPeers;
-import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.NodeMembership;
@@ -113,7 +113,7 @@ public final class RunningShard implements AutoCloseable {
                 new ReplicaRebuild(
                         engine.storage(),
                         new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
-                        new GrpcSnapshotSources(
+                        new GrpcCheckpointSources(
                                 engine.nodeId(), NodeChannels.factory(keys.own(), Tls.NONE)),
                         new HybridClock(System::currentTimeMillis));
         member =

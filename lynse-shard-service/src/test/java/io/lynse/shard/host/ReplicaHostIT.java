@@ -253,7 +253,7 @@ class ReplicaHostIT {
     }
 
     @Test
-    void membersReplicateAndLeaseSnapshotsThroughHostedUris() {
+    void membersReplicateAndLeaseCheckpointsThroughHostedUris() {
         GroupView.Builder view = view(FIRST);
         view.addReplicasBuilder().setMember(member(SECOND)).setState("active");
         probe(SECOND, view.build());
@@ -264,7 +264,7 @@ class ReplicaHostIT {
         assertThat(status(SECOND).getLastLsn()).isPositive().isEqualTo(status(FIRST).getLastLsn());
         try (var clients = MemberClients.multiplexed(new Credentials(ApiKeys.of(KEY), Tls.NONE))) {
             var source =
-                    clients.snapshotSources(new NodeId("receiver"))
+                    clients.checkpointSources(new NodeId("receiver"))
                             .of(uri(FIRST), new Fence(new ShardGroupId("g00"), new Epoch(1)));
             assertThat(source.acquireLease(true).manifest().lsn().value()).isPositive();
         }

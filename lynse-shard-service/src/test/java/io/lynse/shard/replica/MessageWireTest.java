@@ -50,7 +50,7 @@ class MessageWireTest {
                                             new EpochEnd(new Epoch(7), L))),
                             new Lsn(2)),
                     new ReplicationMessage.Accept(F, 3, L, L.next()),
-                    new ReplicationMessage.SnapshotRequired(F, 3),
+                    new ReplicationMessage.CheckpointRequired(F, 3),
                     new ReplicationMessage.Frame(
                             F,
                             3,

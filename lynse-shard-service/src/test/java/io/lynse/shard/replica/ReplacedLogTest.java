@@ -35,8 +35,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tests a write that was admitted by one log, which a snapshot replaces before the write is
- * processed.
+ * Tests a write that was admitted by one log, which a checkpoint transfer replaces before the write
+ * is processed.
  */
 class ReplacedLogTest {
 

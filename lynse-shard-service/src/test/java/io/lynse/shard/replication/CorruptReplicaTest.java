@@ -10,6 +10,7 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.ReplicationMessage.Accept;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
+import io.lynse.shard.replication.ReplicationMessage.CheckpointRequired;
 import io.lynse.shard.replication.ReplicationMessage.Commit;
 import io.lynse.shard.replication.ReplicationMessage.Compare;
 import io.lynse.shard.replication.ReplicationMessage.Compared;
@@ -18,7 +19,6 @@ import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,47 +47,47 @@ class CorruptReplicaTest extends MemberCoreFixture {
     }
 
     @Test
-    void acceptsOnlySnapshotAndIsIntactAfterInstallingIt() {
+    void acceptsOnlyCheckpointAndIsIntactAfterInstallingIt() {
         MemberCore b = follower();
         on(b, CORRUPTED);
         assertThat(on(b, from(A, frame(1)))).isEmpty();
         assertThat(on(b, from(A, new Hello(F1, 2, B))))
                 .containsExactly(new Effect.Send(A, new Corrupt(F1, 2)));
         assertThat(on(b, from(A, new Accept(F1, 2, Lsn.NONE, Lsn.NONE)))).isEmpty();
-        assertThat(on(b, from(A, new SnapshotRequired(F1, 2))))
-                .containsExactly(new Effect.FetchSnapshot(A, E1, 2));
-        assertThat(on(b, new Event.SnapshotFetched(E1, 2, MemberLog.Recovered.EMPTY)))
+        assertThat(on(b, from(A, new CheckpointRequired(F1, 2))))
+                .containsExactly(new Effect.FetchCheckpoint(A, E1, 2));
+        assertThat(on(b, new Event.CheckpointFetched(E1, 2, MemberLog.Recovered.EMPTY)))
                 .containsExactly(
-                        new Effect.InstallSnapshot(E1, 2),
+                        new Effect.InstallCheckpoint(E1, 2),
                         new Effect.Send(A, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE)));
         assertThat(b.report(now).integrity()).isEqualTo(DataIntegrity.INTACT);
     }
 
     @Test
-    void needsSnapshotUntilItIsInstalledOrAnotherStreamStarts() {
+    void needsCheckpointUntilItIsInstalledOrAnotherStreamStarts() {
         MemberCore b = follower();
         on(b, CORRUPTED);
-        assertThat(b.neededSnapshot()).isNull();
+        assertThat(b.neededCheckpoint()).isNull();
         on(b, from(A, new Hello(F1, 2, B)));
-        on(b, from(A, new SnapshotRequired(F1, 2)));
-        assertThat(b.neededSnapshot()).isEqualTo(new MemberCore.NeededSnapshot(E1, 2));
+        on(b, from(A, new CheckpointRequired(F1, 2)));
+        assertThat(b.neededCheckpoint()).isEqualTo(new MemberCore.NeededCheckpoint(E1, 2));
         on(b, from(A, new Hello(F1, 3, B)));
-        assertThat(b.neededSnapshot()).isNull();
-        on(b, from(A, new SnapshotRequired(F1, 3)));
-        assertThat(b.neededSnapshot()).isEqualTo(new MemberCore.NeededSnapshot(E1, 3));
-        on(b, new Event.SnapshotFetched(E1, 3, MemberLog.Recovered.EMPTY));
-        assertThat(b.neededSnapshot()).isNull();
+        assertThat(b.neededCheckpoint()).isNull();
+        on(b, from(A, new CheckpointRequired(F1, 3)));
+        assertThat(b.neededCheckpoint()).isEqualTo(new MemberCore.NeededCheckpoint(E1, 3));
+        on(b, new Event.CheckpointFetched(E1, 3, MemberLog.Recovered.EMPTY));
+        assertThat(b.neededCheckpoint()).isNull();
     }
 
     @Test
-    void reportsProgressThroughoutSnapshotTransfer() {
+    void reportsProgressThroughoutCheckpointTransfer() {
         MemberCore b = follower();
         on(b, CORRUPTED);
         on(b, from(A, new Hello(F1, 2, B)));
-        on(b, from(A, new SnapshotRequired(F1, 2)));
+        on(b, from(A, new CheckpointRequired(F1, 2)));
         for (int minute = 0; minute < 3; minute++) {
             assertThat(on(b, from(A, new Commit(F1, 2, Lsn.NONE)))).isEmpty();
-            now += ReplicationSettings.DEFAULT.snapshotTimeout().dividedBy(4).toNanos();
+            now += ReplicationSettings.DEFAULT.transferTimeout().dividedBy(4).toNanos();
             assertThat(on(b, from(A, new Commit(F1, 2, Lsn.NONE))))
                     .containsExactly(new Effect.Send(A, new Confirmed(F1, 2, 0)));
         }
@@ -98,7 +98,7 @@ class CorruptReplicaTest extends MemberCoreFixture {
      * transfer would time out and restart.
      */
     @Test
-    void primarySendsHeartbeatsDuringSnapshotTransferUnderWriteLoad() {
+    void primarySendsHeartbeatsDuringCheckpointTransferUnderWriteLoad() {
         MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Corrupt(F1, 1)));
         long heartbeats = 0;
@@ -115,21 +115,21 @@ class CorruptReplicaTest extends MemberCoreFixture {
     }
 
     @Test
-    void restartsSnapshotStreamOnlyWhenProgressReportsStop() {
+    void restartsCheckpointStreamOnlyWhenProgressReportsStop() {
         MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Corrupt(F1, 1)));
         for (int part = 0; part < 8; part++) {
-            now += ReplicationSettings.DEFAULT.snapshotTimeout().dividedBy(4).toNanos();
+            now += ReplicationSettings.DEFAULT.transferTimeout().dividedBy(4).toNanos();
             on(a, from(B, new Confirmed(F1, 1, 0)));
             assertThat(on(a, new Event.Tick()))
                     .doesNotContain(new Effect.Send(B, new Hello(F1, 2, B)));
         }
-        now += ReplicationSettings.DEFAULT.snapshotTimeout().toNanos();
+        now += ReplicationSettings.DEFAULT.transferTimeout().toNanos();
         assertThat(on(a, new Event.Tick())).contains(new Effect.Send(B, new Hello(F1, 2, B)));
     }
 
     @Test
-    void restartsSnapshotStreamPromptlyAfterRefusedConnection() {
+    void restartsCheckpointStreamPromptlyAfterRefusedConnection() {
         MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Corrupt(F1, 1)));
         on(a, new Event.ConnectionRefused(B));
@@ -154,11 +154,11 @@ class CorruptReplicaTest extends MemberCoreFixture {
     void rebuildsStaleCorruptReplicaImmediately() {
         MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, from(B, new Corrupt(F1, 1))))
-                .containsExactly(new Effect.Send(B, new SnapshotRequired(F1, 1)));
+                .containsExactly(new Effect.Send(B, new CheckpointRequired(F1, 1)));
     }
 
     @Test
-    void streamResumesAfterSnapshot() {
+    void streamResumesAfterCheckpoint() {
         MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Corrupt(F1, 1)));
         assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE))))
@@ -168,7 +168,7 @@ class CorruptReplicaTest extends MemberCoreFixture {
     }
 
     @Test
-    void corruptPrimaryKeepsServingButSendsNoSnapshot() {
+    void corruptPrimaryKeepsServingButSendsNoCheckpoint() {
         MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, CORRUPTED))
                 .containsExactly(

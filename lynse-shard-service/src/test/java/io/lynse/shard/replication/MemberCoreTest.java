@@ -149,7 +149,7 @@ class MemberCoreTest extends MemberCoreFixture {
         assertThat(on(a, new Event.Tick()))
                 .contains(new Effect.StopShipping(B), new Effect.Send(B, new Hello(F1, 2, B)));
         assertThat(on(a, from(B, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE))))
-                .contains(new Effect.Send(B, new ReplicationMessage.SnapshotRequired(F1, 2)));
+                .contains(new Effect.Send(B, new ReplicationMessage.CheckpointRequired(F1, 2)));
     }
 
     @Test

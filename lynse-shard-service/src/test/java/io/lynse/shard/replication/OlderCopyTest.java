@@ -17,10 +17,10 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
+import io.lynse.shard.replication.ReplicationMessage.CheckpointRequired;
 import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
 import io.lynse.storage.log.EpochEnd;
 
 import org.junit.jupiter.api.Test;
@@ -139,14 +139,14 @@ class OlderCopyTest {
         assertThat(on(a, new Event.Tick())).contains(new Effect.Send(B, new Hello(F2, 2, B)));
         assertThat(on(a, new Event.Received(B, new Corrupt(F2, 2))))
                 .as("rebuilt by an operator")
-                .contains(new Effect.Send(B, new SnapshotRequired(F2, 2)));
+                .contains(new Effect.Send(B, new CheckpointRequired(F2, 2)));
         assertThat(a.report(now).divergence()).isNull();
     }
 
     @Test
     void memberThatIsAheadIsRebuiltAfterForcedPromotion() {
         assertThat(on(restored(ReplicaState.STALE), reportAhead(1)))
-                .containsExactly(new Effect.Send(B, new SnapshotRequired(F2, 1)));
+                .containsExactly(new Effect.Send(B, new CheckpointRequired(F2, 1)));
     }
 
     /**

@@ -10,14 +10,14 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ import java.util.List;
 class ManifestInstallerIT {
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
     private static final Epoch EPOCH = new Epoch(1);
-    private static final SnapshotFile CATALOG = new SnapshotFile("catalog", 4, 4, 1234);
+    private static final CheckpointFileInfo CATALOG = new CheckpointFileInfo("catalog", 4, 4, 1234);
     private static final String FILE_KEY = BucketLayout.file("old", GROUP, EPOCH, 1, CATALOG);
     private static final String BLOCK_KEY = BucketLayout.blockSegment("old", GROUP, EPOCH, 1, 7);
 
@@ -66,7 +66,7 @@ class ManifestInstallerIT {
                         List.of(
                                 new ManifestBlock(
                                         "app", 1, List.of(new ManifestSegment(BLOCK_KEY, 8, 0)))));
-        try (SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
+        try (CheckpointReceiver receiver = engine.storage().checkpointReceiver()) {
             assertThatThrownBy(
                             () ->
                                     new ManifestInstaller(store)

@@ -9,9 +9,9 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.row.Rows;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotLease;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Rebuilds a member from a snapshot source that injects every kind of failure. */
+/** Rebuilds a member from a checkpoint source that injects every kind of failure. */
 class CatchUpIT {
 
     private static final int CHUNK_BYTES = 5_000;
@@ -38,7 +38,7 @@ class CatchUpIT {
 
     private FilledEngine source;
     private Engine receiver;
-    private SnapshotLeases leases;
+    private CheckpointLeases leases;
     private CatchUp catchUp;
     private final AtomicInteger chunks = new AtomicInteger();
 
@@ -47,8 +47,8 @@ class CatchUpIT {
         source = new FilledEngine(temporary.resolve("source"));
         receiver = Engine.open(EngineSettings.of(temporary.resolve("receiver")));
         leases =
-                new SnapshotLeases(
-                        source.engine.storage()::leaseSnapshot,
+                new CheckpointLeases(
+                        source.engine.storage()::leaseCheckpoint,
                         CatchUpSettings.DEFAULT,
                         System::nanoTime);
         catchUp = new CatchUp(receiver.storage(), CatchUpSettings.DEFAULT);
@@ -72,7 +72,7 @@ class CatchUpIT {
         void before(int number, String checkpoint, ByteBuffer chunk);
     }
 
-    private final class FaultySource implements RemoteSnapshotSource {
+    private final class FaultySource implements RemoteCheckpointSource {
 
         private final Fault fault;
         final AtomicInteger acquisitions = new AtomicInteger();
@@ -85,7 +85,7 @@ class CatchUpIT {
         @Override
         public Lease acquireLease(boolean forceNew) {
             acquisitions.incrementAndGet();
-            SnapshotLeases.Lease lease = leases.acquire(receiver.nodeId(), forceNew);
+            CheckpointLeases.Lease lease = leases.acquire(receiver.nodeId(), forceNew);
             return new Lease(lease.id(), lease.checkpoint().manifest());
         }
 
@@ -96,7 +96,7 @@ class CatchUpIT {
                 for (long at = each.from(), end = at + each.bytes();
                         at < end;
                         at += chunk.limit()) {
-                    SnapshotLease checkpoint = leases.renew(id).checkpoint();
+                    CheckpointLease checkpoint = leases.renew(id).checkpoint();
                     checkpoint.read(
                             each.file(),
                             at,
@@ -120,13 +120,14 @@ class CatchUpIT {
         }
     }
 
-    private SnapshotContents fetchSnapshot(RemoteSnapshotSource snapshotSource) throws Exception {
-        var done = new CompletableFuture<SnapshotContents>();
-        catchUp.fetch(snapshotSource, 3, done::complete);
+    private CheckpointContents fetchCheckpoint(RemoteCheckpointSource checkpointSource)
+            throws Exception {
+        var done = new CompletableFuture<CheckpointContents>();
+        catchUp.fetch(checkpointSource, 3, done::complete);
         return done.get(60, TimeUnit.SECONDS);
     }
 
-    private void installAndVerify(SnapshotContents contents) {
+    private void installAndVerify(CheckpointContents contents) {
         catchUp.install(3);
         assertThat(receiver.appliedLsn()).isEqualTo(contents.applied());
         FilledEngine.assertSameRows(FilledEngine.rows(receiver), FilledEngine.rows(source.engine));
@@ -135,26 +136,27 @@ class CatchUpIT {
 
     @Test
     void corruptChunkIsFetchedAgain() throws Exception {
-        var snapshotSource =
+        var checkpointSource =
                 new FaultySource(
                         (number, _, chunk) -> {
                             if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
                         });
-        installAndVerify(fetchSnapshot(snapshotSource));
-        assertThat(snapshotSource.acquisitions.get()).isGreaterThan(1);
+        installAndVerify(fetchCheckpoint(checkpointSource));
+        assertThat(checkpointSource.acquisitions.get()).isGreaterThan(1);
     }
 
     @Test
     void resumesAfterConnectionFailure() throws Exception {
         long totalChunks;
-        try (SnapshotLease snapshot = source.engine.storage().leaseSnapshot(receiver.nodeId())) {
+        try (CheckpointLease checkpoint =
+                source.engine.storage().leaseCheckpoint(receiver.nodeId())) {
             totalChunks =
-                    snapshot.manifest().files().stream()
+                    checkpoint.manifest().files().stream()
                             .mapToLong(file -> (file.bytes() + CHUNK_BYTES - 1) / CHUNK_BYTES)
                             .sum();
         }
         installAndVerify(
-                fetchSnapshot(
+                fetchCheckpoint(
                         new FaultySource(
                                 (number, _, _) -> {
                                     if (number == 4 || number == 9) {
@@ -168,9 +170,9 @@ class CatchUpIT {
 
     /** This happens, for example, when the source runs low on disk space. */
     @Test
-    void revokedLeaseIsReplacedByNewerSnapshot() throws Exception {
-        SnapshotContents contents =
-                fetchSnapshot(
+    void revokedLeaseIsReplacedByNewerCheckpoint() throws Exception {
+        CheckpointContents contents =
+                fetchCheckpoint(
                         new FaultySource(
                                 (number, id, _) -> {
                                     if (number != 6) return;
@@ -182,10 +184,10 @@ class CatchUpIT {
     }
 
     @Test
-    void writesOnSourceDoNotAffectSnapshot() throws Exception {
+    void writesOnSourceDoNotAffectCheckpoint() throws Exception {
         Rows before = FilledEngine.rows(source.engine);
-        SnapshotContents contents =
-                fetchSnapshot(new FaultySource((number, _, _) -> source.write(number % 100, 3)));
+        CheckpointContents contents =
+                fetchCheckpoint(new FaultySource((number, _, _) -> source.write(number % 100, 3)));
         catchUp.install(3);
         FilledEngine.assertSameRows(FilledEngine.rows(receiver), before);
         assertThat(contents.applied()).isLessThan(source.engine.appliedLsn());
@@ -214,7 +216,7 @@ class CatchUpIT {
         assertThat(catchUp.progress().phase()).isEqualTo(CatchUpProgress.Phase.FETCHING);
         long stagedBytes = catchUp.progress().bytesDone();
         assertThat(stagedBytes).isPositive();
-        SnapshotContents contents = fetchSnapshot(new FaultySource((_, _, _) -> {}));
+        CheckpointContents contents = fetchCheckpoint(new FaultySource((_, _, _) -> {}));
         assertThatThrownBy(() -> catchUp.install(2)).isInstanceOf(IllegalStateException.class);
         assertThat(catchUp.progress().phase()).isEqualTo(CatchUpProgress.Phase.FETCHED);
         installAndVerify(contents);
@@ -238,7 +240,7 @@ class CatchUpIT {
                 2,
                 _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(receiver.storage()::snapshotReceiver)
+        assertThatThrownBy(receiver.storage()::checkpointReceiver)
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         rejected ->
@@ -246,7 +248,7 @@ class CatchUpIT {
                                         .isInstanceOf(LynseError.Conflict.class));
 
         var next = new FaultySource((_, _, _) -> {});
-        var done = new CompletableFuture<SnapshotContents>();
+        var done = new CompletableFuture<CheckpointContents>();
         Thread starter = Thread.ofPlatform().start(() -> catchUp.fetch(next, 3, done::complete));
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> starter.getState() == Thread.State.WAITING);
@@ -256,7 +258,7 @@ class CatchUpIT {
         assertThat(callbacks.get()).isZero();
     }
 
-    /** The lease retains the log after the snapshot, which this member still has to replicate. */
+    /** The lease retains the log after the checkpoint, which this member still has to replicate. */
     @Test
     void leaseIsRenewedAfterInstallUntilDiscarded() throws Exception {
         var shortLease =
@@ -264,15 +266,17 @@ class CatchUpIT {
                         CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
         var now = new AtomicLong();
         leases.close();
-        leases = new SnapshotLeases(source.engine.storage()::leaseSnapshot, shortLease, now::get);
+        leases =
+                new CheckpointLeases(
+                        source.engine.storage()::leaseCheckpoint, shortLease, now::get);
         catchUp = new CatchUp(receiver.storage(), shortLease);
-        var snapshotSource = new FaultySource((_, _, _) -> {});
-        installAndVerify(fetchSnapshot(snapshotSource));
+        var checkpointSource = new FaultySource((_, _, _) -> {});
+        installAndVerify(fetchCheckpoint(checkpointSource));
         for (int time = 0; time < 3; time++) {
-            int before = snapshotSource.renewals.get();
+            int before = checkpointSource.renewals.get();
             // The second renewal started after the last clock step.
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> snapshotSource.renewals.get() >= before + 2);
+                    .until(() -> checkpointSource.renewals.get() >= before + 2);
             now.addAndGet(shortLease.leaseTimeout().toNanos());
             leases.expireLeases();
             assertThat(leases.count()).isEqualTo(1);
@@ -283,7 +287,7 @@ class CatchUpIT {
 
     @Test
     void discardDeletesStagedData() throws Exception {
-        fetchSnapshot(new FaultySource((_, _, _) -> {}));
+        fetchCheckpoint(new FaultySource((_, _, _) -> {}));
         catchUp.discard();
         assertThat(temporary.resolve("receiver/incoming")).doesNotExist();
         assertThatThrownBy(() -> catchUp.install(3)).isInstanceOf(IllegalStateException.class);

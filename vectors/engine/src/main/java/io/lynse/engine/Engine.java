@@ -387,8 +387,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns the reads of a resharding. Use the result for one call, because a snapshot can
-     * replace the data.
+     * Returns the reads of a resharding. Use the result for one call, because a checkpoint transfer
+     * can replace the data.
      */
     public GenerationReader generations() {
         return new GenerationReader(dataset(), replica::appliedLsn);

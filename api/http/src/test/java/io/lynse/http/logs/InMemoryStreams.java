@@ -12,8 +12,8 @@ import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class InMemoryStreams implements LogBackend, QueryShard, EventSourc
     }
 
     @Override
-    public synchronized EventSnapshot snapshot() {
+    public synchronized EventView view() {
         return new ChunkList(List.copyOf(chunks), lastSequence);
     }
 
@@ -94,7 +94,7 @@ public final class InMemoryStreams implements LogBackend, QueryShard, EventSourc
         executor.close();
     }
 
-    private record ChunkList(List<StoredChunk> all, long lastSequence) implements EventSnapshot {
+    private record ChunkList(List<StoredChunk> all, long lastSequence) implements EventView {
         @Override
         public long version() {
             return lastSequence;

@@ -1,6 +1,6 @@
 /**
- * Protobuf encodings of the cluster image, commands and changes, for the metadata log, snapshots,
- * and updates sent to followers.
+ * Protobuf encodings of the cluster image, commands and changes, for the metadata log, Raft
+ * snapshots, and updates sent to followers.
  */
 @NullMarked
 package io.lynse.metadata.wire;

@@ -409,8 +409,8 @@ class MetadataWireTest {
                 .containsExactly(SG1, SG0);
     }
 
-    // This bounds the size of an owner's snapshot and of a new coordinator's first read, which both
-    // carry the whole image.
+    // This bounds the size of an owner's Raft snapshot and of a new coordinator's first read, which
+    // both carry the whole image.
     @Test
     void aThousandCollectionsOfMovedBucketsAreBelow16Megabytes() {
         List<ShardGroupId> shuffled =

@@ -12,7 +12,7 @@ import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketKey.ImageKey;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketKey.RestorePlanKey;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -167,7 +167,7 @@ public final class BucketLayout {
      * before the restart then cannot replace a file with other contents.
      */
     public static String file(
-            String cluster, ShardGroupId group, Epoch epoch, long serial, SnapshotFile file) {
+            String cluster, ShardGroupId group, Epoch epoch, long serial, CheckpointFileInfo file) {
         return filesPrefix(cluster, group, epoch) + fileName(serial, file.crc32(), file.path());
     }
 
@@ -182,9 +182,9 @@ public final class BucketLayout {
             Epoch epoch,
             long serial,
             int number,
-            List<SnapshotFile> files) {
+            List<CheckpointFileInfo> files) {
         var crc = new CRC32();
-        for (SnapshotFile file : files) {
+        for (CheckpointFileInfo file : files) {
             String line = file.path() + " " + file.bytes() + " " + file.crc32() + "\n";
             crc.update(line.getBytes(StandardCharsets.UTF_8));
         }

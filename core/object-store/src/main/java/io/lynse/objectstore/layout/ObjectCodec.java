@@ -8,10 +8,10 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.version.ProductVersion;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
@@ -119,7 +119,7 @@ final class ObjectCodec {
     }
 
     private static ManifestFile file(ByteBuffer in) {
-        var file = new SnapshotFile(text(in), in.getLong(), in.getLong(), in.getInt());
+        var file = new CheckpointFileInfo(text(in), in.getLong(), in.getLong(), in.getInt());
         int version = in.getInt(MAGIC_BYTES);
         return version == VERSION_WITH_PACKS
                 ? new ManifestFile(file, text(in), in.getLong(), in.getLong())

@@ -38,13 +38,13 @@ public record StoredManifest(
         List<ManifestBlock> blocks) {
 
     /**
-     * One file of a snapshot, with the fields of the storage module's {@code CheckpointFile}.
+     * One file of a checkpoint, with the fields of the storage module's {@code CheckpointFile}.
      *
      * @param path the path relative to the data directory
      * @param checksummedBytes the length of the prefix that the checksum covers
      */
-    public record SnapshotFile(String path, long bytes, long checksummedBytes, int crc32) {
-        public SnapshotFile {
+    public record CheckpointFileInfo(String path, long bytes, long checksummedBytes, int crc32) {
+        public CheckpointFileInfo {
             if (checksummedBytes < 0 || checksummedBytes > bytes) {
                 throw new IllegalArgumentException("invalid lengths for the file " + path);
             }
@@ -56,15 +56,15 @@ public record StoredManifest(
     }
 
     /**
-     * A file of the snapshot, and its place in the store. A <i>pack</i> is an object that consists
-     * of several files.
+     * A file of the checkpoint, and its place in the store. A <i>pack</i> is an object that
+     * consists of several files.
      *
      * @param offset the position of the file in the object
      * @param objectBytes the length of the whole object
      */
-    public record ManifestFile(SnapshotFile file, String key, long offset, long objectBytes) {
+    public record ManifestFile(CheckpointFileInfo file, String key, long offset, long objectBytes) {
         /** Creates the entry of a file that is an object of its own. */
-        public ManifestFile(SnapshotFile file, String key) {
+        public ManifestFile(CheckpointFileInfo file, String key) {
             this(file, key, 0, file.bytes());
         }
 

@@ -48,7 +48,7 @@ public record DroppedData(
         collections = Set.copyOf(collections);
     }
 
-    /** Returns the directory of the collection that a snapshot file belongs to, if any. */
+    /** Returns the directory of the collection that a checkpoint file belongs to, if any. */
     public static Optional<String> collectionOf(String path) {
         Matcher directory = COLLECTION.matcher(path);
         return directory.lookingAt() ? Optional.of(directory.group()) : Optional.empty();

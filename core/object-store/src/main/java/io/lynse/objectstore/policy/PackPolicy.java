@@ -1,8 +1,8 @@
 package io.lynse.objectstore.policy;
 
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,14 +46,14 @@ public final class PackPolicy {
     /** Stores every file as an object of its own, which every release can read. */
     public static final PackPolicy NO_PACKS = new PackPolicy(_ -> FileKind.SEPARATE);
 
-    private final Function<SnapshotFile, FileKind> kinds;
+    private final Function<CheckpointFileInfo, FileKind> kinds;
 
     /** Creates a policy. The catalog and large files are separate objects, whatever their kind. */
-    public PackPolicy(Function<SnapshotFile, FileKind> kinds) {
+    public PackPolicy(Function<CheckpointFileInfo, FileKind> kinds) {
         this.kinds = kinds;
     }
 
-    private FileKind kind(SnapshotFile file) {
+    private FileKind kind(CheckpointFileInfo file) {
         FileKind kind = kinds.apply(file);
         return !file.isCatalog() && file.bytes() < kind.packedBelowBytes ? kind : FileKind.SEPARATE;
     }
@@ -93,11 +93,11 @@ public final class PackPolicy {
     }
 
     /** Divides files into the contents of objects. */
-    List<List<SnapshotFile>> divide(List<SnapshotFile> files) {
-        var objects = new ArrayList<List<SnapshotFile>>();
+    List<List<CheckpointFileInfo>> divide(List<CheckpointFileInfo> files) {
+        var objects = new ArrayList<List<CheckpointFileInfo>>();
         for (FileKind kind : FileKind.values()) {
             long room = -1;
-            for (SnapshotFile file : files) {
+            for (CheckpointFileInfo file : files) {
                 if (kind(file) != kind) continue;
                 if (kind == FileKind.SEPARATE || file.bytes() > room) {
                     objects.add(new ArrayList<>());

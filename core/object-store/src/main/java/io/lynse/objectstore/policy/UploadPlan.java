@@ -5,9 +5,9 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The keys of one attempt to upload a snapshot, and the files that the store still lacks.
+ * The keys of one attempt to upload a checkpoint, and the files that the store still lacks.
  * Immutable. A primary keeps one plan for its whole epoch, and keeps every update of it, also when
  * the attempt fails:
  *
  * <pre>
- * plan = plan.next(filesOfTheSnapshot, packPolicy);
+ * plan = plan.next(filesOfTheCheckpoint, packPolicy);
  * for (PlannedObject object : plan.missing()) {
  *     store.put(object.key(), ...);
  *     plan = plan.uploaded(Set.of(object.key()));
@@ -40,12 +40,12 @@ import java.util.stream.Collectors;
  * one manifest has dropped is therefore never referenced again, which {@link SweepPolicy} relies
  * on. {@link EpochHandover} extends that rule to the first attempt of an epoch.
  *
- * <p>A new primary must apply the log that it has inherited before it takes its first snapshot.
+ * <p>A new primary must apply the log that it has inherited before it takes its first checkpoint.
  * Otherwise its manifest could replace a restore point with an older state.
  */
 public final class UploadPlan {
     /** An object to upload, which is the concatenation of its files. */
-    public record PlannedObject(String key, long bytes, List<SnapshotFile> files) {
+    public record PlannedObject(String key, long bytes, List<CheckpointFileInfo> files) {
         public boolean isCatalog() {
             return files.getFirst().isCatalog();
         }
@@ -90,19 +90,20 @@ public final class UploadPlan {
     }
 
     /** Returns the plan of the next attempt, whether this attempt has succeeded or failed. */
-    public UploadPlan next(List<SnapshotFile> snapshot, PackPolicy policy) {
-        return next(snapshot, policy, Lsn.NONE);
+    public UploadPlan next(List<CheckpointFileInfo> checkpoint, PackPolicy policy) {
+        return next(checkpoint, policy, Lsn.NONE);
     }
 
     /**
      * Like {@link #next(List, PackPolicy)}. A new erasure retires all packs with dead space.
      *
-     * @param erased the member had completed the erasures up to this entry before the snapshot
+     * @param erased the member had completed the erasures up to this entry before the checkpoint
      */
-    public UploadPlan next(List<SnapshotFile> snapshot, PackPolicy policy, Lsn erased) {
+    public UploadPlan next(List<CheckpointFileInfo> checkpoint, PackPolicy policy, Lsn erased) {
         boolean purge =
-                dropsCollection(snapshot) || erased.compareTo(StoredManifest.erasedLsn(files)) > 0;
-        var added = new LinkedHashSet<>(snapshot);
+                dropsCollection(checkpoint)
+                        || erased.compareTo(StoredManifest.erasedLsn(files)) > 0;
+        var added = new LinkedHashSet<>(checkpoint);
         // EpochHandover needs a new catalog from every attempt. Sorting by key keeps files of a
         // similar age together.
         List<ManifestFile> live =
@@ -115,9 +116,9 @@ public final class UploadPlan {
                         .sorted(Comparator.comparing(ManifestFile::key))
                         .toList();
         live.forEach(each -> added.remove(each.file()));
-        var entries = new HashMap<SnapshotFile, ManifestFile>();
+        var entries = new HashMap<CheckpointFileInfo, ManifestFile>();
         policy.reusable(live, purge).forEach(each -> entries.put(each.file(), each));
-        List<SnapshotFile> moved =
+        List<CheckpointFileInfo> moved =
                 live.stream()
                         .map(ManifestFile::file)
                         .filter(file -> !entries.containsKey(file))
@@ -126,7 +127,7 @@ public final class UploadPlan {
         objects.addAll(policy.divide(moved));
 
         var missing = new HashSet<String>();
-        for (List<SnapshotFile> object : objects) {
+        for (List<CheckpointFileInfo> object : objects) {
             String key =
                     object.size() == 1
                             ? BucketLayout.file(
@@ -135,27 +136,28 @@ public final class UploadPlan {
                                     cluster, group, epoch, serial + 1, missing.size(), object);
             key = BucketLayout.withErasedLsn(key, erased);
             missing.add(key);
-            long bytes = object.stream().mapToLong(SnapshotFile::bytes).sum();
+            long bytes = object.stream().mapToLong(CheckpointFileInfo::bytes).sum();
             long offset = 0;
-            for (SnapshotFile file : object) {
+            for (CheckpointFileInfo file : object) {
                 entries.put(file, new ManifestFile(file, key, offset, bytes));
                 offset += file.bytes();
             }
         }
         List<ManifestFile> planned =
-                snapshot.stream().map(file -> Objects.requireNonNull(entries.get(file))).toList();
+                checkpoint.stream().map(file -> Objects.requireNonNull(entries.get(file))).toList();
         return new UploadPlan(cluster, group, epoch, serial + 1, planned, missing);
     }
 
     /** The rows of a dropped collection can be in the dead space of any pack. */
-    private boolean dropsCollection(List<SnapshotFile> snapshot) {
-        Set<String> kept = snapshot.stream().map(UploadPlan::directory).collect(Collectors.toSet());
+    private boolean dropsCollection(List<CheckpointFileInfo> checkpoint) {
+        Set<String> kept =
+                checkpoint.stream().map(UploadPlan::directory).collect(Collectors.toSet());
         return files.stream()
                 .map(each -> directory(each.file()))
                 .anyMatch(each -> each.startsWith("collections/") && !kept.contains(each));
     }
 
-    private static String directory(SnapshotFile file) {
+    private static String directory(CheckpointFileInfo file) {
         return file.path().substring(0, file.path().lastIndexOf('/') + 1);
     }
 
@@ -185,7 +187,7 @@ public final class UploadPlan {
         return epoch;
     }
 
-    /** Returns all files, in the order of the snapshot. */
+    /** Returns all files, in the order of the checkpoint. */
     public List<ManifestFile> files() {
         return files;
     }

@@ -7,8 +7,8 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ForwardingObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -75,7 +75,9 @@ final class GeneratedBucket extends ForwardingObjectStore {
     }
 
     private static ManifestFile file(int number) {
-        var file = new SnapshotFile("collections/1/_0_Lucene99HnswVectorsFormat_0", 1, 1, number);
+        var file =
+                new CheckpointFileInfo(
+                        "collections/1/_0_Lucene99HnswVectorsFormat_0", 1, 1, number);
         return new ManifestFile(file, BucketLayout.file("c", GROUP, EPOCH, 1, file));
     }
 

@@ -62,7 +62,7 @@ class ClaimedObjectStoreIT {
     }
 
     @Test
-    void aSnapshotFromBeforeTheFirstClaimIsDetected() throws IOException {
+    void aVolumeSnapshotFromBeforeTheFirstClaimIsDetected() throws IOException {
         Files.delete(directory.resolve("original.claim"));
         assertReadOnly(start("original"));
     }
@@ -104,10 +104,10 @@ class ClaimedObjectStoreIT {
 
     @Test
     void aVolumeSnapshotIsDetectedAfterTheOriginalsNextRenewal() throws IOException {
-        byte[] snapshot = Files.readAllBytes(directory.resolve("original.claim"));
+        byte[] volumeSnapshot = Files.readAllBytes(directory.resolve("original.claim"));
         ClaimedObjectStore original = start("original");
         original.renew();
-        Files.write(directory.resolve("original.claim"), snapshot);
+        Files.write(directory.resolve("original.claim"), volumeSnapshot);
         assertReadOnly(start("original"));
         assertThat(store.list(HOLD)).hasSize(1);
         original.put(IMAGE, new byte[1]);
@@ -180,9 +180,9 @@ class ClaimedObjectStoreIT {
         assertThatThrownBy(() -> startWithFullStore("copy").delete(IMAGE))
                 .isInstanceOf(ObjectStoreException.class);
 
-        byte[] snapshot = Files.readAllBytes(directory.resolve("original.claim"));
+        byte[] volumeSnapshot = Files.readAllBytes(directory.resolve("original.claim"));
         start("original").renew();
-        Files.write(directory.resolve("original.claim"), snapshot);
+        Files.write(directory.resolve("original.claim"), volumeSnapshot);
         assertReadOnly(startWithFullStore("original"));
     }
 

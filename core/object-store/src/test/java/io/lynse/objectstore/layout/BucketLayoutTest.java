@@ -7,7 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class BucketLayoutTest {
     @Test
     void keysNeverChange() {
         String epoch = "c/groups/g0/e0000000000000000007/";
-        var file = new SnapshotFile("collections/3/_0.cfs", 9, 1, 0xabc);
+        var file = new CheckpointFileInfo("collections/3/_0.cfs", 9, 1, 0xabc);
         assertThat(BucketLayout.image("c", 12)).isEqualTo("c/images/0000000000000000012");
         assertThat(BucketLayout.backup("c", "v1.2")).isEqualTo("c/backups/v1.2");
         assertThat(BucketLayout.restorePlan("c")).isEqualTo("c/restore-plan");

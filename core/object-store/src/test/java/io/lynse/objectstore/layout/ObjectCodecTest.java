@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 class ObjectCodecTest {
     private static final ShardGroupId GROUP = new ShardGroupId("g");
     private static final Epoch EPOCH = new Epoch(2);
-    private static final SnapshotFile FILE = new SnapshotFile("catalog", 8, 7, 9);
+    private static final CheckpointFileInfo FILE = new CheckpointFileInfo("catalog", 8, 7, 9);
     private static final String FILE_KEY = BucketLayout.file("c", GROUP, EPOCH, 1, FILE);
     private static final String SEGMENT_KEY = BucketLayout.blockSegment("s", GROUP, EPOCH, 1, 1);
     private static final StoredManifest MANIFEST =

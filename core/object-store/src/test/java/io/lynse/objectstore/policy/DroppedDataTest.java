@@ -8,10 +8,10 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -114,7 +114,7 @@ class DroppedDataTest {
     }
 
     private static ManifestFile file(long serial, String path) {
-        var file = new SnapshotFile(path, 1, 1, 1);
+        var file = new CheckpointFileInfo(path, 1, 1, 1);
         return new ManifestFile(file, BucketLayout.file("c", GROUP, EPOCH, serial, file));
     }
 }

@@ -8,10 +8,10 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 
 import org.junit.jupiter.api.Test;
@@ -169,8 +169,8 @@ class SweepPolicyTest {
         return new ObjectInfo(key, 1, RECENT);
     }
 
-    private static SnapshotFile catalog() {
-        return new SnapshotFile("catalog", 1, 1, 1);
+    private static CheckpointFileInfo catalog() {
+        return new CheckpointFileInfo("catalog", 1, 1, 1);
     }
 
     private static String file(long epoch, long serial) {

@@ -10,7 +10,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.policy.PackPolicy.FileKind;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 
@@ -95,17 +95,17 @@ class UploadPlanTest {
     @CsvSource({"EVENTS, 1", "ROWS, 2"})
     void packsAndTheirDeadSpaceStayBounded(FileKind kind, int storedPerLiveByteMax) {
         var random = new Random(1);
-        var files = new ArrayList<SnapshotFile>();
+        var files = new ArrayList<CheckpointFileInfo>();
         UploadPlan plan = START;
         for (int round = 0; round < 60; round++) {
             if (round % 20 > 14) files.removeIf(_ -> random.nextInt(4) == 0);
             for (int i = 0; i < 30; i++)
-                files.add(new SnapshotFile(round + "." + i, random.nextInt(4000), 0, 0));
+                files.add(new CheckpointFileInfo(round + "." + i, random.nextInt(4000), 0, 0));
             plan = plan.next(files, new PackPolicy(_ -> kind));
             assertThat(plan.missing()).hasSizeBetween(1, 2);
             plan = complete(plan);
             StoredManifest manifest = plan.manifest(new Lsn(1), Instant.EPOCH, 0, List.of());
-            long live = files.stream().mapToLong(SnapshotFile::bytes).sum();
+            long live = files.stream().mapToLong(CheckpointFileInfo::bytes).sum();
             assertThat(manifest.bytes()).isBetween(live, live * storedPerLiveByteMax);
             assertThat(manifest.objects()).hasSizeLessThanOrEqualTo(PackPolicy.SMALL_PACKS_MAX + 2);
         }
@@ -114,10 +114,13 @@ class UploadPlanTest {
     @Test
     void aDroppedCollectionLeavesNoDeadSpace() {
         var policy = new PackPolicy(_ -> FileKind.ROWS);
-        var kept = new SnapshotFile("collections/1/a", 100, 0, 0);
+        var kept = new CheckpointFileInfo("collections/1/a", 100, 0, 0);
         UploadPlan plan = START;
         for (String path : List.of("collections/2/a", "collections/2/b"))
-            plan = complete(plan.next(List.of(kept, new SnapshotFile(path, 1, 0, 0)), policy));
+            plan =
+                    complete(
+                            plan.next(
+                                    List.of(kept, new CheckpointFileInfo(path, 1, 0, 0)), policy));
         assertThat(plan.files().getFirst().objectBytes()).isEqualTo(101);
         assertThat(plan.next(List.of(kept), policy).files().getFirst().objectBytes())
                 .isEqualTo(100);
@@ -128,17 +131,17 @@ class UploadPlanTest {
                 plan.missing().stream().map(PlannedObject::key).collect(Collectors.toSet()));
     }
 
-    private static SnapshotFile file(String text) {
+    private static CheckpointFileInfo file(String text) {
         char letter = text.charAt(0);
-        return new SnapshotFile(String.valueOf(Character.toLowerCase(letter)), 1, 1, letter);
+        return new CheckpointFileInfo(String.valueOf(Character.toLowerCase(letter)), 1, 1, letter);
     }
 
     @Test
     void eachErasureRetiresThePacksWithDeadSpaceOnce() {
         var policy = new PackPolicy(_ -> FileKind.ROWS);
-        var catalog = new SnapshotFile("catalog", 1, 0, 0);
-        var kept = new SnapshotFile("collections/1/a", 100, 0, 0);
-        var merged = new SnapshotFile("collections/1/b", 1, 0, 0);
+        var catalog = new CheckpointFileInfo("catalog", 1, 0, 0);
+        var kept = new CheckpointFileInfo("collections/1/a", 100, 0, 0);
+        var merged = new CheckpointFileInfo("collections/1/b", 1, 0, 0);
         UploadPlan plan = complete(START.next(List.of(kept, merged, catalog), policy, new Lsn(5)));
 
         plan = complete(plan.next(List.of(kept, catalog), policy, new Lsn(5)));

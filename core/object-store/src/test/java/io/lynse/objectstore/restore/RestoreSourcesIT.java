@@ -10,8 +10,8 @@ import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.layout.StoredRestorePlan;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
@@ -125,7 +125,10 @@ class RestoreSourcesIT {
         var epoch = new Epoch(1);
         List<ManifestFile> files =
                 Stream.of(collection, Long.MAX_VALUE)
-                        .map(id -> new SnapshotFile("collections/" + id + "/segments_1", 0, 0, 0))
+                        .map(
+                                id ->
+                                        new CheckpointFileInfo(
+                                                "collections/" + id + "/segments_1", 0, 0, 0))
                         .map(
                                 file ->
                                         new ManifestFile(

@@ -25,7 +25,7 @@ import io.lynse.storage.entry.DecodedEntry;
  */
 public final class Applier {
 
-    /** A snapshot of all applied state other than rows, taken between two entries. */
+    /** A copy of all applied state other than rows, taken between two entries. */
     public record Image(AppliedState state, DeduplicationTable.Image deduplicationTable) {}
 
     private final Dataset dataset;
@@ -70,7 +70,7 @@ public final class Applier {
         return deduplicationTable;
     }
 
-    /** Returns a snapshot. Call on the apply thread, or while no entry is being applied. */
+    /** Returns the image. Call on the apply thread, or while no entry is being applied. */
     public Image image() {
         return new Image(state(), deduplicationTable.image());
     }

@@ -15,7 +15,7 @@ import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ import java.util.function.Supplier;
  * its cost ({@link CheckpointBacklog}), after a burst ({@link BurstPolicy}), and on request. Soon
  * after a drop, only the catalog is written, to free the space. Between steps 4 and 5, a checkpoint
  * is also pinned if an operator requested it ({@link PinnedCheckpoint}) or another node will copy
- * it ({@link SnapshotLease}).
+ * it ({@link CheckpointLease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
@@ -209,7 +209,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     /**
      * Permanently stops trimming the log, even when disk space is low. A node that is marked for
-     * rebuild serves no snapshots. Its log is then the only way for a lagging replica to catch up
+     * rebuild serves no checkpoints. Its log is then the only way for a lagging replica to catch up
      * and preserve the writes that this node acknowledged.
      */
     public void disableTrimming() {
@@ -273,7 +273,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return checkpoint(applied, _ -> true);
     }
 
-    /** Releases the pinned checkpoint and ends all snapshot leases. */
+    /** Releases the pinned checkpoint and ends all checkpoint leases. */
     public void unpin() {
         checkpointLock.lock();
         try {

@@ -16,9 +16,9 @@ import java.nio.file.Path;
 
 /**
  * Recovers a data directory that was copied while its node was running. A plain copy reads the
- * files one by one, so it is not a consistent snapshot. The catalog may be ahead of the log or
- * behind a collection, a commit may refer to missing files, and the log may have gaps. The copy
- * does contain the {@link PinnedCheckpoint} and every entry that was durable when copying started.
+ * files one by one, so it is not consistent. The catalog may be ahead of the log or behind a
+ * collection, a commit may refer to missing files, and the log may have gaps. The copy does contain
+ * the {@link PinnedCheckpoint} and every entry that was durable when copying started.
  *
  * <p>Recovery therefore rolls the catalog and each collection back to the pinned checkpoint, and
  * ends the log at its first gap. The result is the state at one LSN, which includes every write

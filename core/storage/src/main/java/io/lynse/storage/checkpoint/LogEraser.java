@@ -65,7 +65,8 @@ final class LogEraser {
     }
 
     /**
-     * Returns true once per waiting period, so that a snapshot transfer that starts again has time.
+     * Returns true once per waiting period, so that a checkpoint transfer that starts again has
+     * time.
      */
     private boolean isOverdue(Lsn upTo, RetentionLimits limits) {
         long now = System.nanoTime();

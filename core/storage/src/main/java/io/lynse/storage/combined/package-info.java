@@ -1,4 +1,7 @@
-/** Runs two datasets on one log, so that they share its commits, checkpoints and snapshots. */
+/**
+ * Runs two datasets on one log, so that they share its commits, checkpoints and checkpoint
+ * transfers.
+ */
 @NullMarked
 package io.lynse.storage.combined;
 

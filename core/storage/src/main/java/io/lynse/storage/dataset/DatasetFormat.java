@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Decodes the entries and the catalog of a {@link Dataset}, works on its files while they are
- * closed, and opens it. A store opens the dataset again after it installs a snapshot.
+ * closed, and opens it. A store opens the dataset again after it installs a checkpoint.
  */
 public interface DatasetFormat {
 
@@ -69,7 +69,7 @@ public interface DatasetFormat {
     void deleteDirectory(Path directory);
 
     /**
-     * Reads all files of a collection in a received snapshot, and throws if any is corrupt.
+     * Reads all files of a collection in a received checkpoint, and throws if any is corrupt.
      *
      * @param cancelled ends the verification early
      */

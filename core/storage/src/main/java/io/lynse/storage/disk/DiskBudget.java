@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Divides the free space of a process's disk. Snapshot receivers reserve what they will still
+ * Divides the free space of a process's disk. Checkpoint receivers reserve what they will still
  * write, and the cache gets only what is left above the soft watermark. Thread-safe.
  */
 public final class DiskBudget {
@@ -83,7 +83,7 @@ public final class DiskBudget {
     }
 
     /**
-     * Reserves space for the snapshot of a data directory, in place of its earlier reservation.
+     * Reserves space for the checkpoint of a data directory, in place of its earlier reservation.
      *
      * @param remaining supplies the bytes that are not written yet
      * @return the bytes that are missing above the hard watermark, or 0 if the space was reserved

@@ -4,7 +4,7 @@ import io.lynse.model.cluster.Lsn;
 
 /**
  * Thrown when a requested entry has been trimmed from the log. A follower that needs it must be
- * rebuilt from a snapshot.
+ * rebuilt from a checkpoint.
  */
 public final class LogTrimmedException extends RuntimeException {
 

@@ -33,7 +33,7 @@ final class ReadableLog {
     /** A frame boundary at or before the requested frame. */
     record Position(Segment segment, int offset, int generation) {}
 
-    /** A snapshot of a segment's state. */
+    /** A copy of a segment's state. */
     record Extent(int end, @Nullable Segment next, boolean dropped, int generation) {}
 
     long firstLsn() {

@@ -131,7 +131,7 @@ public final class Retention {
 
     /**
      * Handles a corrupt entry. If recovery needs none of the segments that contain it, only
-     * followers could use it, and they can be rebuilt from a snapshot. The usable log then starts
+     * followers could use it, and they can be rebuilt from a checkpoint. The usable log then starts
      * after those segments, and the next trim deletes them.
      *
      * @return false if recovery needs the entry or another one in the same segments

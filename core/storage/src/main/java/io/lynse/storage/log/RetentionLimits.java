@@ -6,7 +6,7 @@ import java.time.Duration;
  * Limits on log retention for followers and pins. Defaults are defined only here.
  *
  * @param followerBytesMax the maximum lag, in bytes of whole segments, for which the log is
- *     retained. A follower that is further behind is rebuilt from a snapshot. With 0, nothing is
+ *     retained. A follower that is further behind is rebuilt from a checkpoint. With 0, nothing is
  *     retained for followers.
  * @param pinAgeMax the age at which a pin expires, so that a leaked pin cannot fill the disk. A
  *     copy of a live data directory must finish within this time.

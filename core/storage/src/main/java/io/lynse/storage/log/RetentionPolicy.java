@@ -14,7 +14,7 @@ import java.util.List;
  *   <li>Entries after the checkpoint are always retained, because a restart would otherwise lose
  *       acknowledged writes.
  *   <li>Entries that a follower needs are retained if the log still has all of them and they take
- *       at most {@link RetentionLimits#followerBytesMax}. Beyond that, a snapshot is cheaper than
+ *       at most {@link RetentionLimits#followerBytesMax}. Beyond that, a checkpoint is cheaper than
  *       the log, and one dead follower must not fill the disks of the other members.
  *   <li>Pinned entries are retained until the pin reaches {@link RetentionLimits#pinAgeMax}.
  * </ul>
@@ -62,8 +62,8 @@ final class RetentionPolicy {
     private static boolean isHonored(Hold hold, Lsn first, RetentionLimits limits) {
         return switch (hold.claim()) {
             case RetentionClaim.Checkpoint _ -> true;
-            // A follower whose next entry is already trimmed needs a snapshot, so older entries are
-            // useless to it.
+            // A follower whose next entry is already trimmed needs a checkpoint, so older entries
+            // are useless to it.
             case RetentionClaim.Follower follower ->
                     follower.from().compareTo(first) >= 0
                             && hold.bytes() <= limits.followerBytesMax();

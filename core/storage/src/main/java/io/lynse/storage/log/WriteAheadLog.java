@@ -329,7 +329,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /**
      * Durably empties the log, so that it continues after entry {@code last} of epoch {@code
-     * epoch}. Used after a rebuild from a snapshot. After a crash during the call, either the log
+     * epoch}. Used after a rebuild from a checkpoint. After a crash during the call, either the log
      * is unchanged or the next startup empties it.
      */
     public void resetAfter(Lsn last, Epoch epoch) {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stages the files of another member's snapshot as they arrive. They are stored under {@code
+ * Stages the files of another member's checkpoint as they arrive. They are stored under {@code
  * incoming/files} in the data directory, in the layout of a data directory. A file with its final
  * name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
  *

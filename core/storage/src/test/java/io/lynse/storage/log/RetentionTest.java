@@ -109,7 +109,7 @@ class RetentionTest {
                             })
                     .isInstanceOf(LogTrimmedException.class);
         }
-        retention.acknowledge(A, new Lsn(160)); // Rebuilt from a snapshot.
+        retention.acknowledge(A, new Lsn(160)); // Rebuilt from a checkpoint.
         retention.trimTo(new Lsn(190), LONG_PIN_AGE);
         assertThat(first()).isBetween(140L, 161L);
     }

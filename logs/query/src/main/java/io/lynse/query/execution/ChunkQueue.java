@@ -2,7 +2,7 @@ package io.lynse.query.execution;
 
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class ChunkQueue {
      * @param order must not put a node after one of its children
      */
     ChunkQueue(
-            EventSnapshot snapshot,
+            EventView view,
             Predicate<String> streams,
             EventRange range,
             Comparator<ChunkTree.Extent> order) {
@@ -44,11 +44,11 @@ final class ChunkQueue {
         unopened = new PriorityQueue<>(Comparator.comparing(each -> each.node.extent(), order));
         listed = new PriorityQueue<>(Comparator.comparing(Listed::extent, order));
         if (range.minTimeNanos() > range.maxTimeNanos()) return;
-        for (StreamSummary stream : snapshot.streams()) {
+        for (StreamSummary stream : view.streams()) {
             if (!streams.test(stream.name())) continue;
             add(
                     stream.name(),
-                    snapshot.chunkTrees(
+                    view.chunkTrees(
                             stream.name(),
                             range.minTimeNanos(),
                             range.maxTimeNanos(),

@@ -8,7 +8,7 @@ import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
 
@@ -87,7 +87,7 @@ final class DeletionScan {
 
     private final ShardRequest.FindDeletion request;
     private final QueryPlan plan;
-    private final EventSnapshot snapshot;
+    private final EventView view;
     private final ScanThreads threads;
     private final QueryBudget budget;
 
@@ -98,11 +98,11 @@ final class DeletionScan {
 
     DeletionScan(
             ShardRequest.FindDeletion request,
-            EventSnapshot snapshot,
+            EventView view,
             ScanThreads threads,
             QueryBudget budget) {
         this.request = request;
-        this.snapshot = snapshot;
+        this.view = view;
         this.threads = threads;
         this.budget = budget;
         plan = request.scope().plan();
@@ -112,9 +112,9 @@ final class DeletionScan {
 
     Page run() {
         Cursor start = request.cursor();
-        long last = Math.min(start.lastSequence, snapshot.lastSequence());
+        long last = Math.min(start.lastSequence, view.lastSequence());
         var unmoved = new Cursor(start.stream, start.afterSequence, last);
-        for (StreamSummary summary : snapshot.streams()) {
+        for (StreamSummary summary : view.streams()) {
             String stream = summary.name();
             if (stream.compareTo(start.stream) < 0 || !plan.readsStream(stream)) continue;
             var range =
@@ -126,20 +126,20 @@ final class DeletionScan {
             var end = new Cursor(stream, scan(stream, range), last);
             if (matches == 0) continue;
             if (request.dryRun()) return new Page(end, false, scanned, matches, NO_ENTRY);
-            if (!snapshot.acceptsDeletion()) break;
+            if (!view.acceptsDeletion()) break;
             return new Page(
                     end,
                     false,
                     scanned,
                     matches,
-                    threads.call(budget, () -> snapshot.describeDeletion(stream, found)));
+                    threads.call(budget, () -> view.describeDeletion(stream, found)));
         }
         return new Page(unmoved, matches > 0, scanned, 0, NO_ENTRY);
     }
 
     /** Returns the sequence number up to which the stream was read. */
     private long scan(String stream, EventRange range) {
-        List<StreamChunk> chunks = range.chunks(snapshot, stream::equals);
+        List<StreamChunk> chunks = range.chunks(view, stream::equals);
         chunks.sort(Comparator.comparingLong(each -> each.chunk().firstSequence()));
         long last = 0;
         for (int from = 0, to = 0; from < chunks.size(); from = to) {

@@ -3,7 +3,7 @@ package io.lynse.query.execution;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.ArrayList;
@@ -22,13 +22,13 @@ record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long
     }
 
     /** Returns the chunks of the selected streams that can have events in this range. */
-    List<StreamChunk> chunks(EventSnapshot snapshot, Predicate<String> streams) {
+    List<StreamChunk> chunks(EventView view, Predicate<String> streams) {
         var chunks = new ArrayList<StreamChunk>();
         if (minTimeNanos > maxTimeNanos) return chunks;
-        for (StreamSummary stream : snapshot.streams()) {
+        for (StreamSummary stream : view.streams()) {
             if (!streams.test(stream.name())) continue;
             for (EventChunk chunk :
-                    snapshot.chunks(stream.name(), minTimeNanos, maxTimeNanos, afterSequence)) {
+                    view.chunks(stream.name(), minTimeNanos, maxTimeNanos, afterSequence)) {
                 if (chunk.firstSequence() <= lastSequence)
                     chunks.add(new StreamChunk(stream.name(), chunk));
             }

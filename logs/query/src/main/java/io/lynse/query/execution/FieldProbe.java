@@ -4,7 +4,7 @@ import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.FieldSummary;
 
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ final class FieldProbe {
      * Returns the response: whether every chunk was read, the number of events in the chunks that
      * were read, and their {@link FieldCounts}.
      */
-    static byte[] run(ShardRequest.FindFields request, EventSnapshot snapshot, QueryBudget budget) {
-        List<EventChunk> chunks = chunks(request.scope(), snapshot);
+    static byte[] run(ShardRequest.FindFields request, EventView view, QueryBudget budget) {
+        List<EventChunk> chunks = chunks(request.scope(), view);
         var missing = new HashSet<>(request.names());
         var counts = new FieldCounts(budget);
         long events = 0;
@@ -47,11 +47,11 @@ final class FieldProbe {
         return counts.write(out).take();
     }
 
-    private static List<EventChunk> chunks(ShardRequest.Scope scope, EventSnapshot snapshot) {
+    private static List<EventChunk> chunks(ShardRequest.Scope scope, EventView view) {
         var newestFirst =
                 new ArrayList<>(
                         EventRange.of(scope, Long.MAX_VALUE)
-                                .chunks(snapshot, scope.plan()::readsStream));
+                                .chunks(view, scope.plan()::readsStream));
         newestFirst.sort(
                 Comparator.comparingLong((StreamChunk each) -> each.chunk().lastSequence())
                         .reversed());

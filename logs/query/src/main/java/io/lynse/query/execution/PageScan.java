@@ -11,7 +11,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.transform.EventSelection;
 import io.lynse.query.transform.LabelPruning;
 
@@ -82,8 +82,8 @@ final class PageScan {
     }
 
     /** Returns the encoded page. */
-    byte[] run(EventSnapshot snapshot, Predicate<String> streams, ScanThreads threads) {
-        var queue = new ChunkQueue(snapshot, streams, range, this::compare);
+    byte[] run(EventView view, Predicate<String> streams, ScanThreads threads) {
+        var queue = new ChunkQueue(view, streams, range, this::compare);
         boolean readsAll = direction == 0 || (countMax == Long.MAX_VALUE && !selection.keepsAll());
         while (!queue.isEmpty()) {
             List<StreamChunk> chunks =

@@ -5,7 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.query.api.NamePatterns;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 
 import java.util.Arrays;
 
@@ -44,8 +44,8 @@ record ScopedRequest(NamePatterns streams, byte[] request) {
         }
     }
 
-    /** Returns the part of a snapshot that the request may read. */
-    EventSnapshot restrict(EventSnapshot snapshot) {
-        return streams.equals(NamePatterns.ALL) ? snapshot : new ScopedSnapshot(snapshot, streams);
+    /** Returns the part of a view that the request may read. */
+    EventView restrict(EventView view) {
+        return streams.equals(NamePatterns.ALL) ? view : new ScopedEventView(view, streams);
     }
 }

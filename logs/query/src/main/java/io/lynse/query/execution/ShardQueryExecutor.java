@@ -13,8 +13,8 @@ import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowOrder;
 import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
 
 import org.jspecify.annotations.Nullable;
@@ -102,30 +102,28 @@ public final class ShardQueryExecutor implements AutoCloseable {
         ShardRequest decoded = partial.request();
         requests.increment();
         awaitEvents(decoded, source, deadline);
-        try (EventSnapshot snapshot = scoped.restrict(source.snapshot())) {
+        try (EventView view = scoped.restrict(source.view())) {
             ShardRequest.requireSameMeaning(scoped.request(), decoded);
             if (decoded instanceof ShardRequest.Streams)
-                return ShardResponse.streams(snapshot.streams());
+                return ShardResponse.streams(view.streams());
             if (decoded instanceof ShardRequest.Live live
-                    && snapshot.lastSequence() <= live.afterSequence())
+                    && view.lastSequence() <= live.afterSequence())
                 return ResultPage.encode(
                         new ResultPage.Header(live.afterSequence(), 0, 0, false), List.of());
-            if (snapshot.lastSequence() < requiredSequence(decoded))
+            if (view.lastSequence() < requiredSequence(decoded))
                 throw new LynseException(
                         new LynseError.Unavailable(
                                 "the replica has not applied the events of the query's first page",
                                 RETRY_AFTER));
-            if (!isRepeatable(decoded)) return answer(partial, snapshot, deadline);
+            if (!isRepeatable(decoded)) return answer(partial, view, deadline);
             // The key includes the envelope, so requests with different scopes share no result.
             var key =
                     new ShardResultCache.Key(
-                            snapshot.version(),
-                            snapshot.lastSequence(),
-                            ByteBuffer.wrap(request.clone()));
+                            view.version(), view.lastSequence(), ByteBuffer.wrap(request.clone()));
             byte[] response = cache.get(source, key);
             if (response == null) {
-                response = answer(partial, snapshot, deadline);
-                // An operator can put a lost object back without changing the snapshot.
+                response = answer(partial, view, deadline);
+                // An operator can put a lost object back without changing the view.
                 if (!ShardResponse.isPartial(response)) cache.put(source, key, response);
             }
             return response;
@@ -190,38 +188,37 @@ public final class ShardQueryExecutor implements AutoCloseable {
     /**
      * A run that finds a lost block is repeated without it, so a response has no part of the block.
      */
-    private byte[] answer(PartialRequest partial, EventSnapshot snapshot, Deadline deadline) {
+    private byte[] answer(PartialRequest partial, EventView view, Deadline deadline) {
         ShardRequest.Scope scope = partial.scope();
         if (scope == null || partial.skippedBlocks() == null)
-            return runWithout(Set.of(), partial, snapshot, deadline);
+            return runWithout(Set.of(), partial, view, deadline);
         var skipped = new HashSet<>(partial.skippedBlocks());
         var lost = new ArrayList<LostBlock>();
         while (true) {
             try {
-                byte[] response = runWithout(skipped, partial, snapshot, deadline);
+                byte[] response = runWithout(skipped, partial, view, deadline);
                 return skipped.isEmpty() ? response : ShardResponse.partial(lost, response);
             } catch (LynseException failure) {
-                LostBlock block = snapshot.lostBlockOf(failure);
+                LostBlock block = view.lostBlockOf(failure);
                 if (block == null || !skipped.add(block.firstSequence())) throw failure;
                 lost.add(block);
             }
             if (lost.size() != LOSSES_BEFORE_PROBE) continue;
-            for (LostBlock block : admitAndRun(deadline, _ -> findLostBlocks(scope, snapshot)))
+            for (LostBlock block : admitAndRun(deadline, _ -> findLostBlocks(scope, view)))
                 if (skipped.add(block.firstSequence())) lost.add(block);
         }
     }
 
-    private static List<LostBlock> findLostBlocks(
-            ShardRequest.Scope scope, EventSnapshot snapshot) {
-        return snapshot.findLostBlocks(
+    private static List<LostBlock> findLostBlocks(ShardRequest.Scope scope, EventView view) {
+        return view.findLostBlocks(
                 scope.plan()::readsStream, scope.minTimeNanos(), scope.maxTimeNanos());
     }
 
     private byte[] runWithout(
-            Set<Long> blocks, PartialRequest request, EventSnapshot snapshot, Deadline deadline) {
+            Set<Long> blocks, PartialRequest request, EventView view, Deadline deadline) {
         if (blocks.isEmpty())
-            return admitAndRun(deadline, budget -> dispatch(request, snapshot, budget));
-        try (EventSnapshot rest = snapshot.without(blocks)) {
+            return admitAndRun(deadline, budget -> dispatch(request, view, budget));
+        try (EventView rest = view.without(blocks)) {
             return admitAndRun(deadline, budget -> dispatch(request, rest, budget));
         }
     }
@@ -241,32 +238,31 @@ public final class ShardQueryExecutor implements AutoCloseable {
         }
     }
 
-    private byte[] dispatch(PartialRequest partial, EventSnapshot snapshot, QueryBudget budget) {
+    private byte[] dispatch(PartialRequest partial, EventView view, QueryBudget budget) {
         return switch (partial.request()) {
             case ShardRequest.Aggregate aggregate ->
-                    aggregate(
-                            aggregate.scope(), null, ShardRequest.Groups.LATEST, snapshot, budget);
+                    aggregate(aggregate.scope(), null, ShardRequest.Groups.LATEST, view, budget);
             case ShardRequest.Groups groups ->
                     aggregate(
                             groups.scope(),
                             groups.page().fit(budget),
                             groups.lastSequence(),
-                            snapshot,
+                            view,
                             budget);
             case ShardRequest.Page page ->
-                    page(page, partial.skippedBlocks() != null, snapshot, budget);
-            case ShardRequest.Live live -> live(live, snapshot, budget);
-            case ShardRequest.Fields _ -> fields(new FieldCounts(budget), snapshot, budget);
+                    page(page, partial.skippedBlocks() != null, view, budget);
+            case ShardRequest.Live live -> live(live, view, budget);
+            case ShardRequest.Fields _ -> fields(new FieldCounts(budget), view, budget);
             case ShardRequest.FrequentFields(List<String> names) ->
-                    fields(FieldCounts.bounded(names, budget), snapshot, budget);
+                    fields(FieldCounts.bounded(names, budget), view, budget);
             case ShardRequest.FindDeletion find ->
-                    new DeletionScan(find, snapshot, threads, budget).run().encode();
+                    new DeletionScan(find, view, threads, budget).run().encode();
             case ShardRequest.FindFields find ->
-                    threads.call(budget, () -> FieldProbe.run(find, snapshot, budget));
-            case ShardRequest.Blocks _ -> ShardResponse.blocks(snapshot.blocks());
-            case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
+                    threads.call(budget, () -> FieldProbe.run(find, view, budget));
+            case ShardRequest.Blocks _ -> ShardResponse.blocks(view.blocks());
+            case ShardRequest.Streams _ -> ShardResponse.streams(view.streams());
             case ShardRequest.Expiring(long beforeMillis) ->
-                    ShardResponse.streams(snapshot.expiring(beforeMillis));
+                    ShardResponse.streams(view.expiring(beforeMillis));
         };
     }
 
@@ -274,26 +270,23 @@ public final class ShardQueryExecutor implements AutoCloseable {
             ShardRequest.Scope scope,
             @Nullable GroupPage page,
             long lastSequence,
-            EventSnapshot snapshot,
+            EventView view,
             QueryBudget budget) {
         QueryPlan plan = scope.plan();
         EventRange range = EventRange.of(scope, lastSequence);
         var scan = new AggregateScan(scope, plan, range, segmentCounts, page, budget);
         byte[] response =
                 scan.run(
-                        range.chunks(snapshot, plan::readsStream),
-                        Math.min(lastSequence, snapshot.lastSequence()),
+                        range.chunks(view, plan::readsStream),
+                        Math.min(lastSequence, view.lastSequence()),
                         threads);
         scannedEvents.add(scan.scanned());
         return response;
     }
 
     private byte[] page(
-            ShardRequest.Page page,
-            boolean allowsPartial,
-            EventSnapshot snapshot,
-            QueryBudget budget) {
-        long lastSequence = page.after() == null ? snapshot.lastSequence() : page.lastSequence();
+            ShardRequest.Page page, boolean allowsPartial, EventView view, QueryBudget budget) {
+        long lastSequence = page.after() == null ? view.lastSequence() : page.lastSequence();
 
         ShardRequest.Scope scope = page.scope();
         QueryPlan plan =
@@ -311,15 +304,15 @@ public final class ShardQueryExecutor implements AutoCloseable {
                         page.countMax(),
                         allowsPartial,
                         budget);
-        return run(scan, snapshot, plan);
+        return run(scan, view, plan);
     }
 
-    private byte[] live(ShardRequest.Live live, EventSnapshot snapshot, QueryBudget budget) {
+    private byte[] live(ShardRequest.Live live, EventView view, QueryBudget budget) {
         QueryPlan plan = QueryPlanner.planLive(live.text(), live.environment(), RowOrder.ARRIVAL);
-        long last = Math.min(snapshot.lastSequence(), live.afterSequence() + LIVE_EVENTS_MAX);
+        long last = Math.min(view.lastSequence(), live.afterSequence() + LIVE_EVENTS_MAX);
         var range = new EventRange(Long.MIN_VALUE, Long.MAX_VALUE, live.afterSequence(), last);
         var scan = new PageScan(plan, range, null, fit(live.size()), 0, false, budget);
-        return run(scan, snapshot, plan);
+        return run(scan, view, plan);
     }
 
     /** Reduces a page so that several fit into this node's memory budget. */
@@ -329,16 +322,16 @@ public final class ShardQueryExecutor implements AutoCloseable {
                 Math.min(size.bytesMax(), pageBytesMax));
     }
 
-    private byte[] run(PageScan scan, EventSnapshot snapshot, QueryPlan plan) {
-        byte[] response = scan.run(snapshot, plan::readsStream, threads);
+    private byte[] run(PageScan scan, EventView view, QueryPlan plan) {
+        byte[] response = scan.run(view, plan::readsStream, threads);
         scannedEvents.add(scan.scanned());
         return response;
     }
 
-    private byte[] fields(FieldCounts counts, EventSnapshot snapshot, QueryBudget budget) {
+    private byte[] fields(FieldCounts counts, EventView view, QueryBudget budget) {
         threads.<StreamChunk>forEach(
                 SegmentSummaries.consume(
-                        EventRange.ALL.chunks(snapshot, _ -> true),
+                        EventRange.ALL.chunks(view, _ -> true),
                         EventRange.ALL,
                         (_, summary) -> {
                             budget.checkDeadline();

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Caches responses by snapshot and request, and evicts the least recently used. A write changes the
- * snapshot version, so an entry is never stale. A request for another version of a replica removes
- * the replica's entries, because they can have no more hits. Thread-safe.
+ * Caches responses by view and request, and evicts the least recently used. A write changes the
+ * view version, so an entry is never stale. A request for another version of a replica removes the
+ * replica's entries, because they can have no more hits. Thread-safe.
  */
 final class ShardResultCache {
     private static final int ENTRY_OVERHEAD_BYTES = 240;

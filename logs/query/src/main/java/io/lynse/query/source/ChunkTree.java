@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * The chunks of a stream that one request selects, listed on demand. A node's extent is known
- * without I/O, so a scan can skip a segment, or many blocks, in one step. Valid until its snapshot
- * is closed.
+ * without I/O, so a scan can skip a segment, or many blocks, in one step. Valid until its view is
+ * closed.
  */
 public sealed interface ChunkTree {
     /** How many indexes a request downloads at the same time. */

@@ -20,8 +20,8 @@ public interface EventChunk {
     long lastSequence();
 
     /**
-     * Returns a reader for one thread, which the caller must close before the snapshot. If the
-     * chunk is remote, this waits for it with {@link ScanWait}.
+     * Returns a reader for one thread, which the caller must close before the view. If the chunk is
+     * remote, this waits for it with {@link ScanWait}.
      */
     ChunkReader open();
 

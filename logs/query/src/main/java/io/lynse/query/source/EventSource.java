@@ -14,7 +14,7 @@ public interface EventSource {
      * Returns a view of all applied events. The caller must close it. Throws Unavailable if the
      * replica cannot read its streams.
      */
-    EventSnapshot snapshot();
+    EventView view();
 
     /**
      * Blocks until an event with a higher sequence number is applied, the deadline passes, or the

@@ -27,7 +27,7 @@ class AggregateQueriesTest {
         shards.close();
         assertThat(shards.executor.stats().memoryBytes()).isZero();
         assertThat(shards.queries.memoryBytes()).isZero();
-        assertThat(shards.a.openSnapshots).hasValue(0);
+        assertThat(shards.a.openViews).hasValue(0);
     }
 
     private Map<String, Object> onlyRow(String text) {

@@ -10,8 +10,8 @@ import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
 
@@ -27,7 +27,7 @@ final class InMemoryShard implements QueryShard, EventSource {
     private static final AtomicLong VERSIONS = new AtomicLong();
 
     final AtomicInteger openedChunks = new AtomicInteger();
-    final AtomicInteger openSnapshots = new AtomicInteger();
+    final AtomicInteger openViews = new AtomicInteger();
     final AtomicInteger calls = new AtomicInteger();
     final AtomicInteger largestResponse = new AtomicInteger();
     volatile Runnable beforeCall = () -> {};
@@ -106,9 +106,9 @@ final class InMemoryShard implements QueryShard, EventSource {
     }
 
     @Override
-    public synchronized EventSnapshot snapshot() {
-        openSnapshots.incrementAndGet();
-        return new Frozen(lastSequence, version, List.copyOf(chunks), openSnapshots);
+    public synchronized EventView view() {
+        openViews.incrementAndGet();
+        return new Frozen(lastSequence, version, List.copyOf(chunks), openViews);
     }
 
     @Override
@@ -123,7 +123,7 @@ final class InMemoryShard implements QueryShard, EventSource {
 
     private record Frozen(
             long lastSequence, long version, List<StreamChunk> all, AtomicInteger open)
-            implements EventSnapshot {
+            implements EventView {
         @Override
         public List<StreamSummary> streams() {
             var events = new TreeMap<String, Long>();

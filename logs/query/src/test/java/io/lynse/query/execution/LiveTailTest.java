@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,12 +86,12 @@ class LiveTailTest {
     }
 
     @Test
-    void anIdleSessionKeepsOneCallPerShardAndNoSnapshot() {
+    void anIdleSessionKeepsOneCallPerShardAndNoView() {
         shards.fill(200);
         try (TailSession session = start("from main", 0, 0)) {
             for (int i = 0; i < 100; i++) assertThat(session.poll(sink, Duration.ZERO)).isTrue();
             assertThat(shards.a.calls).hasValueLessThanOrEqualTo(2);
-            assertThat(shards.a.openSnapshots).hasValue(0);
+            assertThat(shards.a.openViews).hasValue(0);
             assertThat(shards.executor.stats().activeRequests()).isZero();
         }
     }

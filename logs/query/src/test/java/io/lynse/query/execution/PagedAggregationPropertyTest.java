@@ -76,7 +76,7 @@ class PagedAggregationPropertyTest {
             try (var tiny = shards(shardBytes, TINY)) {
                 // A retry must wait until the previous request has ended.
                 for (InMemoryShard shard : List.of(tiny.a, tiny.b))
-                    shard.beforeCall = () -> assertThat(shard.openSnapshots).hasValue(0);
+                    shard.beforeCall = () -> assertThat(shard.openViews).hasValue(0);
 
                 assertThat(query.apply(tiny)).as("seed %d", SEED).isEqualTo(expected);
                 assertThat(tiny.a.calls).hasValueGreaterThan(calls);

@@ -1,6 +1,7 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +71,7 @@ class QueryFailuresTest {
             assertFails(shards, "| stats count by n", QueryException.Code.QUERY_MEMORY_EXCEEDED);
             assertThat(shards.run("| stats count by n | head 900").rows()).hasSize(900);
             assertThat(shards.executor.stats().memoryBytes()).isZero();
-            assertThat(shards.a.openSnapshots).hasValue(0);
+            assertThat(shards.a.openViews).hasValue(0);
             assertThat(shards.run("from main").rows()).hasSize(1000);
         }
     }

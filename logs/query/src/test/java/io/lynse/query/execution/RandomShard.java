@@ -8,8 +8,8 @@ import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.SegmentKey;
 import io.lynse.query.source.StreamSummary;
 
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** An immutable shard that stores its events in batches and chunks of random sizes. */
-final class RandomShard implements EventSource, EventSnapshot {
+final class RandomShard implements EventSource, EventView {
     private static final AtomicLong VERSIONS = new AtomicLong();
     private static final Set<String> NOT_STORED = Set.of("_time", "_raw", "index");
 
@@ -122,7 +122,7 @@ final class RandomShard implements EventSource, EventSnapshot {
     }
 
     @Override
-    public EventSnapshot snapshot() {
+    public EventView view() {
         return this;
     }
 

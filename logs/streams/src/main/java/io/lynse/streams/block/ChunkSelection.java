@@ -73,7 +73,7 @@ record ChunkSelection(
     private static List<EventChunk> chunksOf(String stream, StoredSegment segment) {
         String corruption = segment.corruption();
         if (corruption == null) return segment.file().chunks();
-        throw StreamSnapshot.unavailable(
+        throw StreamView.unavailable(
                 "stream "
                         + stream
                         + " cannot be read on this node: "

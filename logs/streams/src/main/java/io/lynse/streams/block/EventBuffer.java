@@ -11,8 +11,7 @@ import java.util.List;
 
 /**
  * The memtable of one block: the batches that are not in a segment yet. It is an immutable list,
- * linked from the newest batch to the oldest, so that both an append and a snapshot take constant
- * time.
+ * linked from the newest batch to the oldest, so that both an append and a view take constant time.
  */
 public final class EventBuffer {
     static final EventBuffer EMPTY = new EventBuffer();

@@ -18,8 +18,8 @@ import java.util.List;
  * on the log, so all members skip the same events. Not thread-safe.
  *
  * <p>A record is an {@link EventId} and its arrival time, in Unix seconds as an unsigned int.
- * Records are only appended to the buffer, so a snapshot shares it without a copy. When the buffer
- * is full, the records in the window move to a new one, and the hash table is rebuilt. The table
+ * Records are only appended to the buffer, so a view shares it without a copy. When the buffer is
+ * full, the records in the window move to a new one, and the hash table is rebuilt. The table
  * therefore needs no deletion.
  *
  * <p>A record does not identify its stream. Dropping a stream therefore appends an {@link

@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A segment of a block. The applied state, the {@link SnapshotPins} and background tasks each hold
- * a reference. The last release closes the file, which is then deleted unless a commit lists it.
+ * A segment of a block. The applied state, the {@link ViewPins} and background tasks each hold a
+ * reference. The last release closes the file, which is then deleted unless a commit lists it.
  * Thread-safe.
  */
 public final class StoredSegment {

@@ -8,8 +8,8 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.logs.SkippedEvents;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
@@ -42,20 +42,20 @@ import java.util.stream.Collectors;
  * The applied state of all streams of a replica. The apply thread appends and expires events, and
  * makes blocks remote. Flushes and merges change only where the events are stored. Thread-safe.
  *
- * <p>Each stream is an immutable {@link BlockTree}, so a snapshot copies only the map, and a search
- * for blocks runs outside the lock.
+ * <p>Each stream is an immutable {@link BlockTree}, so a view copies only the map, and a search for
+ * blocks runs outside the lock.
  */
 public final class StreamTable implements AutoCloseable {
     public static final int STREAMS_MAX = 1000;
     public static final long BLOCK_AGE_MILLIS_MAX = Duration.ofHours(24).toMillis();
 
-    /** The source of {@link EventSnapshot#version}, which must be unique in the process. */
+    /** The source of {@link EventView#version}, which must be unique in the process. */
     private static final AtomicLong VERSIONS = new AtomicLong();
 
     private final StreamDirectory directory;
     private final SegmentCache cache;
     private final NavigableMap<String, BlockTree> streams = new ConcurrentSkipListMap<>();
-    private final SnapshotPins pins = new SnapshotPins();
+    private final ViewPins pins = new ViewPins();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private final IdWindow ids;
@@ -502,11 +502,11 @@ public final class StreamTable implements AutoCloseable {
      *
      * @throws LynseException Unavailable if the table is closed
      */
-    public synchronized StreamSnapshot snapshot() {
+    public synchronized StreamView view() {
         if (closed) {
-            throw StreamSnapshot.unavailable("the node is stopping, or its data is being replaced");
+            throw StreamView.unavailable("the node is stopping, or its data is being replaced");
         }
-        return new StreamSnapshot(
+        return new StreamView(
                 new TreeMap<>(streams),
                 pins.pin(lastSequence),
                 ids.records(),
@@ -537,7 +537,7 @@ public final class StreamTable implements AutoCloseable {
         }
     }
 
-    /** Discards the memtables and releases the segments. Open snapshots stay readable. */
+    /** Discards the memtables and releases the segments. Open views stay readable. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -1,4 +1,4 @@
-/** The applied state of the log streams: blocks, their memtables and segments, and snapshots. */
+/** The applied state of the log streams: blocks, their memtables and segments, and views. */
 @NullMarked
 package io.lynse.streams.block;
 

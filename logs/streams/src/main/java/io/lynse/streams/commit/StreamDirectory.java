@@ -171,8 +171,8 @@ public final class StreamDirectory implements AutoCloseable {
     }
 
     /**
-     * Stops deleting files. A query can release its files after a snapshot has replaced the
-     * directory.
+     * Stops deleting files. A query can release its files after a checkpoint transfer has replaced
+     * the directory.
      */
     @Override
     public synchronized void close() {

@@ -78,7 +78,7 @@ public record StreamManifest(
      * A segment file.
      *
      * @param id a random number, so that a file name never refers to different contents, even after
-     *     a snapshot replaces the directory
+     *     a checkpoint transfer replaces the directory
      */
     public record ListedSegment(long id, SegmentDescription description) {
         public String fileName() {

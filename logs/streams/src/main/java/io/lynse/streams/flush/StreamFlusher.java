@@ -6,8 +6,8 @@ import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
-import io.lynse.streams.block.StreamSnapshot;
 import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.block.StreamView;
 import io.lynse.streams.commit.StreamManifest;
 
 import org.jspecify.annotations.Nullable;
@@ -227,22 +227,20 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     /** Receives the flushed state. Its segments are retained during the call. */
     public interface CommitWriter {
-        void write(StreamSnapshot snapshot, List<StreamManifest.ListedStream> streams)
-                throws IOException;
+        void write(StreamView view, List<StreamManifest.ListedStream> streams) throws IOException;
     }
 
     /**
-     * Flushes exactly the events of one snapshot, while later entries are applied.
+     * Flushes exactly the events of one view, while later entries are applied.
      *
      * @return false if a flush or the writer failed
      */
     public boolean flushAll(CommitWriter writer) {
         var written = new ArrayList<StoredSegment>();
         flushLock.lock();
-        try (StreamSnapshot snapshot = table.snapshot()) {
+        try (StreamView view = table.view()) {
             var streams = new ArrayList<StreamManifest.ListedStream>();
-            for (Map.Entry<String, List<EventBlock>> stream :
-                    snapshot.blocksByStream().entrySet()) {
+            for (Map.Entry<String, List<EventBlock>> stream : view.blocksByStream().entrySet()) {
                 var blocks = new ArrayList<StreamManifest.ListedBlock>();
                 for (EventBlock block : stream.getValue()) {
                     if (block.buffer().isEmpty()) {
@@ -254,7 +252,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
                 }
                 streams.add(new StreamManifest.ListedStream(stream.getKey(), blocks));
             }
-            writer.write(snapshot, streams);
+            writer.write(view, streams);
             inShortage = false;
             return true;
         } catch (IOException | RuntimeException | Error failure) {

@@ -9,8 +9,8 @@ import io.lynse.events.model.PushedLabels;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.segment.Compression;
 import io.lynse.streams.segment.HeapSegmentInput;
@@ -182,13 +182,13 @@ final class SyntheticStream implements EventSource, AutoCloseable {
     }
 
     @Override
-    public EventSnapshot snapshot() {
+    public EventView view() {
         var chunks = new ArrayList<>(openings.element().chunks());
         for (BatchChunk.Numbered batch : memtable) chunks.add(new BatchChunk(List.of(batch)));
         return new AllChunks(chunks);
     }
 
-    private record AllChunks(List<EventChunk> all) implements EventSnapshot {
+    private record AllChunks(List<EventChunk> all) implements EventView {
         @Override
         public long lastSequence() {
             return EVENTS;

@@ -68,15 +68,15 @@ class IdWindowPropertyTest {
     }
 
     @Test
-    void laterChangesDoNotAffectASnapshot() {
+    void laterChangesDoNotAffectAView() {
         var window = new IdWindow(ByteBuffer.allocate(0), IDS_MAX);
         window.add(List.of(event(0, 0)), 1000);
-        ByteBuffer snapshot = window.records();
+        ByteBuffer view = window.records();
 
         for (int id = 1; id < 1000; id++) window.add(List.of(event(id, 0)), 1000);
 
         assertThat(
-                        new IdWindow(snapshot, IDS_MAX)
+                        new IdWindow(view, IDS_MAX)
                                 .add(List.of(event(0, 0), event(1, 0)), 1000).repeated().stream())
                 .containsExactly(0);
     }

@@ -15,8 +15,8 @@ import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.BatchChunk.Numbered;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 
 import org.junit.jupiter.api.Test;
@@ -133,7 +133,7 @@ class SegmentAggregationIT {
     }
 
     private record Shard(ShardQueryExecutor executor, List<EventChunk> all)
-            implements QueryShard, EventSource, EventSnapshot {
+            implements QueryShard, EventSource, EventView {
         @Override
         public String name() {
             return "shard";
@@ -145,7 +145,7 @@ class SegmentAggregationIT {
         }
 
         @Override
-        public EventSnapshot snapshot() {
+        public EventView view() {
             return this;
         }
 

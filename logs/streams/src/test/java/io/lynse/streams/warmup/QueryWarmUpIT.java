@@ -46,12 +46,7 @@ class QueryWarmUpIT {
     void theSegmentHasNoPathWhileItIsRead() throws IOException {
         try (var stream = SyntheticStream.create(directory, Compression.ZSTD)) {
             assertThat(directory).isEmptyDirectory();
-            assertThat(
-                            stream.snapshot()
-                                    .chunks("main", 0, Long.MAX_VALUE, 0)
-                                    .getFirst()
-                                    .open()
-                                    .raw(0))
+            assertThat(stream.view().chunks("main", 0, Long.MAX_VALUE, 0).getFirst().open().raw(0))
                     .contains("\"id\"");
         }
     }
@@ -66,7 +61,7 @@ class QueryWarmUpIT {
                 assertThat(others.getLast().length()).isZero();
             }
 
-            var chunk = stream.snapshot().chunks("main", 0, Long.MAX_VALUE, 0).getFirst();
+            var chunk = stream.view().chunks("main", 0, Long.MAX_VALUE, 0).getFirst();
             assertThat(chunk.open().raw(0)).contains("\"id\"");
         } finally {
             others.forEach(LocalSegmentInput::close);

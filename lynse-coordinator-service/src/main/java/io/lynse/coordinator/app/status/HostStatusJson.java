@@ -96,7 +96,7 @@ public final class HostStatusJson {
         return node;
     }
 
-    /** The byte counts are 0 unless the member is receiving a snapshot. */
+    /** The byte counts are 0 unless the member is receiving a checkpoint. */
     private Map<String, Object> move(PlacementView view, PlacedMember member) {
         Optional<RebuildProgress> progress =
                 health.node(member.uri()).map(NodeStatus::report).map(NodeReport::rebuild);

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.shardclient.control;
 
 /**
- * The progress of a node's rebuild from a snapshot of its primary.
+ * The progress of a node's rebuild from a checkpoint of its primary.
  *
  * @param phase {@code fetching}, {@code verifying} or {@code fetched}
- * @param bytesTotal the size of the snapshot, or 0 before its manifest has arrived
+ * @param bytesTotal the size of the checkpoint, or 0 before its manifest has arrived
  * @param problem why the transfer is stalled, for operators; empty if it is not
  */
 public record RebuildProgress(String phase, long bytesDone, long bytesTotal, String problem) {

@@ -11,12 +11,12 @@ import io.lynse.shard.grpc.transport.Fences;
 import io.lynse.shard.grpc.transport.FlowControlledReply;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.transfer.SnapshotFetch;
-import io.lynse.shard.transfer.SnapshotLeases;
+import io.lynse.shard.transfer.CheckpointFetch;
+import io.lynse.shard.transfer.CheckpointLeases;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.resource.RateLimiter;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.storage.transfer.CheckpointManifest;
-import io.lynse.storage.transfer.SnapshotLease;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
 import io.lynse.wire.v1.FetchRequest;
 import io.lynse.wire.v1.FilePiece;
@@ -35,14 +35,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The {@code CheckpointFiles} service, which serves snapshots of this node to other members. */
+/** The {@code CheckpointFiles} service, which serves checkpoints of this node to other members. */
 public final class CheckpointFilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
 
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int FILES_PER_MESSAGE = 4096;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final SnapshotLeases leases;
+    private final CheckpointLeases leases;
     private final Consumer<Fence> requirePrimary;
     private final RateLimiter rateLimiter;
     private final Executor executor;
@@ -55,7 +55,7 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
      * @param executor runs the streaming responses
      */
     public CheckpointFilesService(
-            SnapshotLeases leases,
+            CheckpointLeases leases,
             Consumer<Fence> requirePrimary,
             RateLimiter rateLimiter,
             Executor executor) {
@@ -78,7 +78,7 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
                     requirePrimary.accept(Fences.fence(request.getFence()));
                     NodeId receiver =
                             Replies.decode("node_id", () -> new NodeId(request.getNodeId()));
-                    SnapshotLeases.Lease lease = leases.acquire(receiver, request.getAnew());
+                    CheckpointLeases.Lease lease = leases.acquire(receiver, request.getAnew());
                     CheckpointManifest manifest = lease.checkpoint().manifest();
                     List<CheckpointFile> files = manifest.files();
                     for (int from = 0; from < files.size(); from += FILES_PER_MESSAGE) {
@@ -113,11 +113,11 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
                         // The lengths are unsigned on the wire, so check each one before summing to
                         // prevent an overflow.
                         if (range.getBytes() < 0
-                                || range.getBytes() > SnapshotFetch.BYTES_PER_CALL_MAX) {
+                                || range.getBytes() > CheckpointFetch.BYTES_PER_CALL_MAX) {
                             throw requestTooLarge();
                         }
                         bytes += range.getBytes();
-                        if (bytes > SnapshotFetch.BYTES_PER_CALL_MAX) throw requestTooLarge();
+                        if (bytes > CheckpointFetch.BYTES_PER_CALL_MAX) throw requestTooLarge();
                     }
                     for (WantedBytes range : request.getWantedList()) {
                         send(request.getCheckpointId(), range, out);
@@ -130,7 +130,7 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
                 LynseError.invalid(
                         "wanted",
                         "a fetch may request at most "
-                                + SnapshotFetch.BYTES_PER_CALL_MAX
+                                + CheckpointFetch.BYTES_PER_CALL_MAX
                                 + " bytes"));
     }
 
@@ -138,7 +138,8 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
             throws IOException, InterruptedException {
         long end = range.getOffset() + range.getBytes();
         for (long at = range.getOffset(); at < end; ) {
-            SnapshotLease checkpoint = leases.renew(id).checkpoint(); // each chunk renews the lease
+            CheckpointLease checkpoint =
+                    leases.renew(id).checkpoint(); // each chunk renews the lease
             ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at));
             checkpoint.read(range.getFile(), at, chunk);
             if (!chunk.flip().hasRemaining()) {

@@ -50,10 +50,10 @@ import java.util.function.BiFunction;
 final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     /**
-     * Multiplies the timeout for snapshot chunks. Each chunk is written and fsynced, and the last
-     * one makes the follower reload its state.
+     * Multiplies the timeout for Raft snapshot chunks. Each chunk is written and fsynced, and the
+     * last one makes the follower reload its state.
      */
-    private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
+    private static final int RAFT_SNAPSHOT_TIMEOUT_FACTOR = 10;
 
     /** A larger batch gets proportionally more time. */
     private static final int APPEND_BYTES_PER_TIMEOUT = 2 << 20;
@@ -144,7 +144,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return call(
                 chunk.getServerRequest(),
                 chunk,
-                timeoutMillis * SNAPSHOT_TIMEOUT_FACTOR,
+                timeoutMillis * RAFT_SNAPSHOT_TIMEOUT_FACTOR,
                 RaftExchangeBlockingStub::installSnapshot,
                 InstallSnapshotReplyProto.parser());
     }

@@ -3,6 +3,7 @@ package io.lynse.shard.grpc.control;
 import static io.lynse.shard.grpc.control.OwnerCluster.INITIAL_IMAGE;
 import static io.lynse.shard.grpc.control.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.control.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -163,7 +164,7 @@ class MetadataOwnerIT {
                                         new Command.AllocateIds(new CollectionId(1), 10, 0)))
                         .build();
         var first = node.propose(1000, allocate);
-        // Enough for a snapshot that covers the proposal.
+        // Enough for a Raft snapshot that covers the proposal.
         for (int i = 0; i < 60; i++) node.propose(new Command.CreateDatabase("db" + i));
         node.stop();
         node.start();
@@ -189,11 +190,11 @@ class MetadataOwnerIT {
     }
 
     /**
-     * Simulates a process that is killed after it installs the leader's snapshot, but before its
-     * log continues past that snapshot.
+     * Simulates a process that is killed after it installs the leader's Raft snapshot, but before
+     * its log continues past that Raft snapshot.
      */
     @Test
-    void anOwnerWhoseLogEndsBeforeItsSnapshotCatchesUp() throws Exception {
+    void anOwnerWhoseLogEndsBeforeItsRaftSnapshotCatchesUp() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var killed = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -203,8 +204,8 @@ class MetadataOwnerIT {
             var another = new Command.CreateDatabase("db" + i);
             eventually(() -> leader.propose(another));
         }
-        await().atMost(TIMEOUT).until(() -> snapshots(leader).size(), files -> files >= 4);
-        for (Path file : snapshots(leader)) {
+        await().atMost(TIMEOUT).until(() -> raftSnapshots(leader).size(), files -> files >= 4);
+        for (Path file : raftSnapshots(leader)) {
             Files.copy(
                     file,
                     killed.disk.resolve(leader.disk.relativize(file)),
@@ -221,10 +222,10 @@ class MetadataOwnerIT {
     }
 
     /**
-     * Returns the snapshot files. Two snapshots are retained, each with a checksum file. Incomplete
-     * files have other suffixes.
+     * Returns the Raft snapshot files. Two Raft snapshots are retained, each with a checksum file.
+     * Incomplete files have other suffixes.
      */
-    private static List<Path> snapshots(OwnerCluster.Node node) throws IOException {
+    private static List<Path> raftSnapshots(OwnerCluster.Node node) throws IOException {
         try (var groups = Files.list(node.disk)) {
             try (var files = Files.list(groups.findFirst().orElseThrow().resolve("sm"))) {
                 return files.filter(

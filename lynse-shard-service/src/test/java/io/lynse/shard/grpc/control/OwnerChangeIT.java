@@ -2,6 +2,7 @@ package io.lynse.shard.grpc.control;
 
 import static io.lynse.shard.grpc.control.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.control.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,7 +55,7 @@ class OwnerChangeIT {
                         .orElseThrow();
         var rest = nodes.stream().filter(node -> node != lost).toList();
         lost.stop();
-        // Exceed the retained log, so that the new owner needs a snapshot.
+        // Exceed the retained log, so that the new owner needs a Raft snapshot.
         for (int i = 0; i < 200; i++) rest.getFirst().propose(new Command.CreateDatabase("db" + i));
         var replacement = cluster.add("c2", lost.port);
         replacement.join(List.of());

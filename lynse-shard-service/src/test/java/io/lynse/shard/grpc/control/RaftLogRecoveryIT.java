@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc.control;
 
 import static io.lynse.shard.grpc.control.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -237,7 +238,7 @@ class RaftLogRecoveryIT {
     }
 
     @Test
-    void aSnapshotSuppliesATornEntryThatItCovers() throws IOException {
+    void aRaftSnapshotSuppliesATornEntryThatItCovers() throws IOException {
         Segment segment = Segment.openIn(directory);
         Files.write(segment.path(), segment.zeroed(segment.end() - 3, segment.end()));
 
@@ -336,9 +337,9 @@ class RaftLogRecoveryIT {
                                                                         databases)));
     }
 
-    /** Deletes the snapshot that a clean stop writes and a crash does not. */
+    /** Deletes the Raft snapshot that a clean stop writes and a crash does not. */
     private static Segment afterCrash(Path disk) throws IOException {
-        for (Path snapshot : find(disk, "snapshot.")) Files.delete(snapshot);
+        for (Path raftSnapshot : find(disk, "snapshot.")) Files.delete(raftSnapshot);
         return Segment.openIn(disk);
     }
 

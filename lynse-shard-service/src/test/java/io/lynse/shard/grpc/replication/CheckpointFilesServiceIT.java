@@ -28,12 +28,12 @@ import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.transfer.CatchUp;
 import io.lynse.shard.transfer.CatchUpSettings;
-import io.lynse.shard.transfer.RemoteSnapshotSource;
-import io.lynse.shard.transfer.SnapshotFetch;
-import io.lynse.shard.transfer.SnapshotLeases;
+import io.lynse.shard.transfer.CheckpointFetch;
+import io.lynse.shard.transfer.CheckpointLeases;
+import io.lynse.shard.transfer.RemoteCheckpointSource;
 import io.lynse.storage.resource.RateLimiter;
+import io.lynse.storage.transfer.CheckpointContents;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotContents;
 import io.lynse.tls.Tls;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
@@ -59,8 +59,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Transfers a snapshot between two nodes over a real channel. The source is the primary in epoch 4
- * and has an API key.
+ * Transfers a checkpoint between two nodes over a real channel. The source is the primary in epoch
+ * 4 and has an API key.
  */
 class CheckpointFilesServiceIT {
 
@@ -72,7 +72,7 @@ class CheckpointFilesServiceIT {
 
     private RunningShard shard;
     private Engine receiver;
-    private GrpcSnapshotSources sources;
+    private GrpcCheckpointSources sources;
 
     @BeforeEach
     void start() throws IOException {
@@ -93,7 +93,7 @@ class CheckpointFilesServiceIT {
                         .build());
         for (int batch = 0; batch < 4; batch++) write(1 + batch * 400, 400);
         receiver = Engine.open(EngineSettings.of(temporary.resolve("receiver")));
-        sources = new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(KEY, Tls.NONE));
+        sources = new GrpcCheckpointSources(receiver.nodeId(), NodeChannels.factory(KEY, Tls.NONE));
     }
 
     @AfterEach
@@ -119,7 +119,7 @@ class CheckpointFilesServiceIT {
                         COLLECTION, batch, from, ByteBuffer.allocate(16).putLong(0, from).array()));
     }
 
-    private RemoteSnapshotSource source(long epoch) {
+    private RemoteCheckpointSource source(long epoch) {
         return sources.at(
                 "127.0.0.1:" + shard.server.port(),
                 new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(epoch)));
@@ -145,8 +145,8 @@ class CheckpointFilesServiceIT {
         Duration _ = rate.reserve(1000);
         var sender = new CompletableFuture<Thread>();
         try (var leases =
-                new SnapshotLeases(
-                        shard.engine.storage()::leaseSnapshot,
+                new CheckpointLeases(
+                        shard.engine.storage()::leaseCheckpoint,
                         CatchUpSettings.DEFAULT,
                         System::nanoTime)) {
             var service =
@@ -193,11 +193,11 @@ class CheckpointFilesServiceIT {
     }
 
     @Test
-    void transfersCompleteSnapshot() throws Exception {
+    void transfersCompleteCheckpoint() throws Exception {
         try (var catchUp = new CatchUp(receiver.storage(), CatchUpSettings.DEFAULT)) {
-            var fetched = new CompletableFuture<SnapshotContents>();
+            var fetched = new CompletableFuture<CheckpointContents>();
             catchUp.fetch(source(4), 1, fetched::complete);
-            SnapshotContents contents = fetched.get(60, TimeUnit.SECONDS);
+            CheckpointContents contents = fetched.get(60, TimeUnit.SECONDS);
             assertThat(catchUp.progress().bytesDone())
                     .isEqualTo(catchUp.progress().bytesTotal())
                     .isGreaterThan(1600 * DIMENSION * 4);
@@ -210,7 +210,7 @@ class CheckpointFilesServiceIT {
 
     @Test
     void chunksAreBoundedAndCoverTheRequestedRange() {
-        RemoteSnapshotSource.Lease lease = source(4).acquireLease(false);
+        RemoteCheckpointSource.Lease lease = source(4).acquireLease(false);
         var files = lease.manifest().files();
         int largest = 0;
         for (int file = 0; file < files.size(); file++) {
@@ -232,9 +232,9 @@ class CheckpointFilesServiceIT {
 
     @Test
     void rejectsInvalidFetchAndNamesTheField() {
-        RemoteSnapshotSource.Lease lease = source(4).acquireLease(false);
+        RemoteCheckpointSource.Lease lease = source(4).acquireLease(false);
         long catalog = lease.manifest().files().getFirst().bytes();
-        RemoteSnapshotSource.ChunkConsumer none = (_, _, _) -> {};
+        RemoteCheckpointSource.ChunkConsumer none = (_, _, _) -> {};
         assertThat(
                         errorOf(
                                 () ->
@@ -291,7 +291,7 @@ class CheckpointFilesServiceIT {
                                                                 new MissingRange(
                                                                         0,
                                                                         0,
-                                                                        SnapshotFetch
+                                                                        CheckpointFetch
                                                                                         .BYTES_PER_CALL_MAX
                                                                                 + 1)),
                                                         none)))
@@ -309,7 +309,8 @@ class CheckpointFilesServiceIT {
     @Test
     void requiresApiKey() {
         try (var keyless =
-                new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(null, Tls.NONE))) {
+                new GrpcCheckpointSources(
+                        receiver.nodeId(), NodeChannels.factory(null, Tls.NONE))) {
             var fence = new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(4));
             assertThat(
                             errorOf(
@@ -322,7 +323,7 @@ class CheckpointFilesServiceIT {
 
     @Test
     void releasedLeaseIsNotFound() {
-        RemoteSnapshotSource.Lease lease = source(4).acquireLease(false);
+        RemoteCheckpointSource.Lease lease = source(4).acquireLease(false);
         source(4).renewLease(lease.id());
         assertThat(source(4).acquireLease(false).id()).isEqualTo(lease.id());
         source(4).releaseLease(lease.id());

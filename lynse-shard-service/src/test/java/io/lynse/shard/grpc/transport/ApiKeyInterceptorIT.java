@@ -88,7 +88,7 @@ class ApiKeyInterceptorIT {
                     call(shard, method);
                 } catch (StatusRuntimeException rejected) {
                     // Empty requests pass authentication and fail validation. This node also stores
-                    // no metadata and holds no snapshot lease.
+                    // no metadata and holds no checkpoint lease.
                     assertThat(rejected.getStatus().getCode())
                             .as(method.getFullMethodName())
                             .isIn(rejectionsOf(method));

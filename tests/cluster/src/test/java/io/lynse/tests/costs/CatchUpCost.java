@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures how long a killed replica that missed many rows takes to catch up while clients keep
  * writing. It covers both catching up from the log and, if the log was trimmed, a rebuild from a
- * snapshot. Time is measured from the start of the replica's process.
+ * checkpoint. Time is measured from the start of the replica's process.
  */
 final class CatchUpCost implements Benchmark {
 
@@ -44,7 +44,7 @@ final class CatchUpCost implements Benchmark {
         Recovery fromLog = recoverReplica(directory.resolve("log"), Map.of());
         // The default retention is 4 GB. Lower it to force a rebuild without having to write that
         // much.
-        Recovery fromSnapshot =
+        Recovery fromCheckpoint =
                 recoverReplica(
                         directory.resolve("files"), Map.of("LYNSE_LOG_FOLLOWER_BYTES", "16MB"));
         return List.of(
@@ -61,9 +61,9 @@ final class CatchUpCost implements Benchmark {
                 Measurement.atLeast(
                         90, "scheduled writes completed on time", 100 * fromLog.ratio, "%"),
                 Measurement.informational(
-                        "with the log trimmed: time to catch up", fromSnapshot.seconds, "s"),
+                        "with the log trimmed: time to catch up", fromCheckpoint.seconds, "s"),
                 Measurement.atLeast(
-                        1, "rebuilds from a snapshot", fromSnapshot.rebuilt ? 1 : 0, ""));
+                        1, "rebuilds from a snapshot", fromCheckpoint.rebuilt ? 1 : 0, ""));
     }
 
     private static Recovery recoverReplica(Path directory, Map<String, String> settings)

@@ -14,8 +14,8 @@ import io.lynse.model.filter.RowSelection;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.row.HybridClock;
 import io.lynse.shard.grpc.GrpcServer;
+import io.lynse.shard.grpc.replication.GrpcCheckpointSources;
 import io.lynse.shard.grpc.replication.GrpcPeers;
-import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.Fence;
@@ -65,7 +65,7 @@ public final class RealNode implements AutoCloseable {
 
     public final String uri;
     // Like the keys, takes effect at the next start.
-    public CatchUpSettings snapshotSettings = CatchUpSettings.DEFAULT;
+    public CatchUpSettings catchUpSettings = CatchUpSettings.DEFAULT;
     public ApiKeys keys = ApiKeys.NONE;
     private final int grpcPort;
     private final Path directory;
@@ -78,7 +78,7 @@ public final class RealNode implements AutoCloseable {
             MemberDriver member,
             InterceptingPeers peers,
             GrpcPeers calls,
-            GrpcSnapshotSources files,
+            GrpcCheckpointSources files,
             MetadataOwner owner,
             GrpcServer server) {}
 
@@ -106,7 +106,7 @@ public final class RealNode implements AutoCloseable {
             Function<String, ManagedChannel> channels = NodeChannels.factory(keys.own(), Tls.NONE);
             var calls = new GrpcPeers(channels);
             var peers = new InterceptingPeers(calls);
-            var files = new GrpcSnapshotSources(engine.nodeId(), channels);
+            var files = new GrpcCheckpointSources(engine.nodeId(), channels);
             var rebuild =
                     new ReplicaRebuild(
                             engine.storage(),
@@ -137,7 +137,7 @@ public final class RealNode implements AutoCloseable {
                             owner,
                             RequestMemory::unbounded,
                             new GrpcSettings(true, grpcPort, null),
-                            snapshotSettings,
+                            catchUpSettings,
                             new Credentials(keys, Tls.NONE),
                             "test",
                             new InetSocketAddress("127.0.0.1", grpcPort));

@@ -9,8 +9,8 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.row.HybridClock;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.control.GrpcGroupMetadata;
+import io.lynse.shard.grpc.replication.GrpcCheckpointSources;
 import io.lynse.shard.grpc.replication.GrpcPeers;
-import io.lynse.shard.grpc.replication.GrpcSnapshotSources;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.NodeMembership;
@@ -34,8 +34,8 @@ import java.time.Duration;
 final class OwnerMain {
 
     /**
-     * Elections are as fast as a busy machine allows. Snapshots are frequent, so that restarts load
-     * one and lagging owners are sent one.
+     * Elections are as fast as a busy machine allows. Raft snapshots are frequent, so that restarts
+     * load one and lagging owners are sent one.
      */
     private static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
 
@@ -55,7 +55,7 @@ final class OwnerMain {
                 new ReplicaRebuild(
                         engine.storage(),
                         new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
-                        new GrpcSnapshotSources(
+                        new GrpcCheckpointSources(
                                 engine.nodeId(), NodeChannels.factory(null, Tls.NONE)),
                         new HybridClock(System::currentTimeMillis));
         var member =

@@ -70,10 +70,10 @@ final class CorruptionChecks {
         }
     }
 
-    void onSnapshotInstall(SimNode node, SimDisk snapshot) {
+    void onCheckpointInstall(SimNode node, SimDisk checkpoint) {
         destroyed.remove(node.identity());
         detectionCheck.onDetected(node);
-        if (snapshot.hasDetectableCorruption()) {
+        if (checkpoint.hasDetectableCorruption()) {
             throw new Violation(
                     "a corrupt snapshot is never installed",
                     node.address + " installs corrupt files");

@@ -44,7 +44,7 @@ final class LogShipping {
         MemberCore.InSyncMembers leading = node.leading();
         if (cursor == null || leading == null) return;
         long next = cursor.next;
-        if (next < node.disk.first()) return; // already trimmed, so the follower needs a snapshot
+        if (next < node.disk.first()) return; // already trimmed, so the follower needs a checkpoint
         for (; node.disk.has(next); next++) {
             SimEntry entry = node.disk.entry(next);
             for (int index = 0; index < entry.frames(); index++) {

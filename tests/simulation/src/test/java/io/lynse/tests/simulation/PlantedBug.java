@@ -167,8 +167,8 @@ public class PlantedBug {
         return integrity;
     }
 
-    /** Returns whether a snapshot is verified against its checksums before it is installed. */
-    public boolean verifiesSnapshots() {
+    /** Returns whether a checkpoint is verified against its checksums before it is installed. */
+    public boolean verifiesCheckpoints() {
         return true;
     }
 

@@ -167,7 +167,7 @@ public final class SimDisk {
     }
 
     /** Replaces the data with the other disk's checkpoint. The identity is kept. */
-    void installSnapshotFrom(SimDisk from) {
+    void installCheckpointFrom(SimDisk from) {
         entries.clear();
         entries.addAll(from.entries.subList(0, (int) from.checkpointLsn));
         first = from.checkpointLsn + 1;

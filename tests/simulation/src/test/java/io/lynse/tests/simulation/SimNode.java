@@ -307,7 +307,7 @@ public final class SimNode {
         start();
     }
 
-    /** Installs the fetched snapshot unconditionally and restarts the process. */
+    /** Installs the fetched checkpoint unconditionally and restarts the process. */
     public void installFetched() {
         running().install();
         crash();

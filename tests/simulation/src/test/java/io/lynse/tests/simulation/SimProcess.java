@@ -277,11 +277,11 @@ final class SimProcess {
             }
             case Effect.ReadGroup() ->
                     simulation.metadata(node, null, reply -> schedule(0, () -> handle(reply)));
-            case Effect.FetchSnapshot(var from, var epoch, long stream) ->
+            case Effect.FetchCheckpoint(var from, var epoch, long stream) ->
                     schedule(
                             random.between(20 * World.MILLI, 300 * World.MILLI),
                             () -> fetch(from, epoch, stream));
-            case Effect.InstallSnapshot _ -> install();
+            case Effect.InstallCheckpoint _ -> install();
             case Effect.Reply(long request, var result) -> respond(request, result);
             case Effect.LogMessage(String what, var member, _) ->
                     node.trace(20, () -> what + (member == null ? "" : " (" + member + ")"));
@@ -380,31 +380,31 @@ final class SimProcess {
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {
         SimNode source = simulation.node(from);
-        if (source == null || !canServeSnapshot(source)) {
+        if (source == null || !canServeCheckpoint(source)) {
             schedule(
                     World.SECOND,
                     () -> {
-                        if (new MemberCore.NeededSnapshot(epoch, stream)
-                                .equals(core.neededSnapshot())) {
+                        if (new MemberCore.NeededCheckpoint(epoch, stream)
+                                .equals(core.neededCheckpoint())) {
                             fetch(from, epoch, stream);
                         }
                     });
             return;
         }
-        if (source.disk.hasDetectableCorruption() && simulation.bug.verifiesSnapshots()) {
+        if (source.disk.hasDetectableCorruption() && simulation.bug.verifiesCheckpoints()) {
             source.deliver(
                     new Event.CorruptionDetected(
                             DataIntegrity.CORRUPT, "a file is not what was written"));
             return;
         }
-        var snapshot = new SimDisk(node.disk.node);
-        snapshot.installSnapshotFrom(source.disk);
-        fetched = snapshot;
-        node.trace(6, () -> "has fetched the files of " + from + " up to " + snapshot.last());
-        handle(new Event.SnapshotFetched(epoch, stream, snapshot.recoveredLog()));
+        var checkpoint = new SimDisk(node.disk.node);
+        checkpoint.installCheckpointFrom(source.disk);
+        fetched = checkpoint;
+        node.trace(6, () -> "has fetched the files of " + from + " up to " + checkpoint.last());
+        handle(new Event.CheckpointFetched(epoch, stream, checkpoint.recoveredLog()));
     }
 
-    private boolean canServeSnapshot(SimNode source) {
+    private boolean canServeCheckpoint(SimNode source) {
         return source.isUp()
                 && source.disk.rebuildMark() == null
                 && !simulation.network.isCut(node.address, source.address)
@@ -412,12 +412,12 @@ final class SimProcess {
     }
 
     void install() {
-        SimDisk snapshot = Objects.requireNonNull(fetched);
-        node.group.corruptionChecks.onSnapshotInstall(node, snapshot);
-        snapshot.state = node.disk.state;
-        node.disk = snapshot;
-        rows = snapshot.rowsAtCheckpoint();
-        applied = snapshot.checkpointLsn();
+        SimDisk checkpoint = Objects.requireNonNull(fetched);
+        node.group.corruptionChecks.onCheckpointInstall(node, checkpoint);
+        checkpoint.state = node.disk.state;
+        node.disk = checkpoint;
+        rows = checkpoint.rowsAtCheckpoint();
+        applied = checkpoint.checkpointLsn();
         applyTo = applied;
         node.trace(9, () -> "has installed files up to " + applied);
         node.group.checkInSyncMembers();

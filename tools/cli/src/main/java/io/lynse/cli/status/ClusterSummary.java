@@ -11,8 +11,8 @@ final class ClusterSummary {
     private ClusterSummary() {}
 
     /** Returns the lines of the summary. Missing values are shown as {@code ?}. */
-    static List<String> lines(StatusSnapshot snapshot) {
-        JsonNode info = snapshot.info();
+    static List<String> lines(StatusSample sample) {
+        JsonNode info = sample.info();
         var lines = new ArrayList<String>();
         lines.add(
                 "metadata version "
@@ -31,7 +31,7 @@ final class ClusterSummary {
             for (JsonNode replica : group.path("replicas")) {
                 String uri = text(replica, "uri");
                 String state =
-                        snapshot.isPlannedCopy(group, uri) ? "copying" : text(replica, "state");
+                        sample.isPlannedCopy(group, uri) ? "copying" : text(replica, "state");
                 lines.add("  replica  %s  %s  %s".formatted(uri, health(group, uri), state));
             }
         }

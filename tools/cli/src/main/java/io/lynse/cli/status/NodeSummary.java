@@ -78,7 +78,7 @@ public final class NodeSummary {
         return align(rows);
     }
 
-    /** Formats one replica move. The size is unknown until a snapshot transfer starts. */
+    /** Formats one replica move. The size is unknown until a checkpoint transfer starts. */
     public static String move(JsonNode move) {
         String group = text(move, "group");
         String node = text(move, "to");

@@ -100,9 +100,9 @@ public final class StatusCommand implements Callable<Integer> {
                 return 0;
             }
             if (waitMax != null) return reportWait(awaitHealthy(client, waitMax));
-            StatusSnapshot snapshot = StatusSnapshot.fetch(client);
-            print(snapshot);
-            return check ? snapshot.level().exitCode() : 0;
+            StatusSample sample = StatusSample.fetch(client);
+            print(sample);
+            return check ? sample.level().exitCode() : 0;
         }
     }
 
@@ -124,19 +124,19 @@ public final class StatusCommand implements Callable<Integer> {
         return switch (last) {
             case StatusPoll.Failed(var message) ->
                     throw new CommandFailedException("--wait timed out: " + message);
-            case StatusPoll.Received(var snapshot) -> {
-                print(snapshot);
+            case StatusPoll.Received(var sample) -> {
+                print(sample);
                 if (last.isHealthyAndReplicated()) yield 0;
-                boolean copying = snapshot.level() == HealthLevel.HEALTHY;
+                boolean copying = sample.level() == HealthLevel.HEALTHY;
                 String reason =
                         copying
                                 ? "replicas are still being copied for "
-                                        + String.join(", ", snapshot.groupsAwaitingReplicas())
-                                : "the status is " + snapshot.level().label();
+                                        + String.join(", ", sample.groupsAwaitingReplicas())
+                                : "the status is " + sample.level().label();
                 spec.commandLine()
                         .getErr()
                         .println("lynse: --wait timed out: " + TerminalText.escape(reason));
-                HealthLevel level = copying ? HealthLevel.DEGRADED : snapshot.level();
+                HealthLevel level = copying ? HealthLevel.DEGRADED : sample.level();
                 yield check ? level.exitCode() : 1;
             }
         };
@@ -144,7 +144,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private List<String> lines(StatusPoll poll) {
         return switch (poll) {
-            case StatusPoll.Received(var snapshot) -> lines(snapshot);
+            case StatusPoll.Received(var sample) -> lines(sample);
             case StatusPoll.Failed(var message) when format == StatusFormat.JSON ->
                     jsonLine(
                             JsonNodeFactory.instance
@@ -156,9 +156,9 @@ public final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private List<String> lines(StatusSnapshot snapshot) {
-        if (format == StatusFormat.JSON) return jsonLine(snapshot.toJson());
-        return verbose ? StatusDetail.lines(snapshot) : StatusScreen.lines(snapshot, isTerminal());
+    private List<String> lines(StatusSample sample) {
+        if (format == StatusFormat.JSON) return jsonLine(sample.toJson());
+        return verbose ? StatusDetail.lines(sample) : StatusScreen.lines(sample, isTerminal());
     }
 
     private static List<String> jsonLine(JsonNode json) {
@@ -176,9 +176,9 @@ public final class StatusCommand implements Callable<Integer> {
         return Boolean.getBoolean("lynse.terminal");
     }
 
-    private void print(StatusSnapshot snapshot) {
+    private void print(StatusSample sample) {
         PrintWriter out = spec.commandLine().getOut();
-        lines(snapshot).forEach(out::println);
+        lines(sample).forEach(out::println);
         out.flush();
     }
 }

@@ -8,45 +8,44 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Formats a snapshot for {@code --verbose}: every group, member, collection and node, and the
- * memory plans.
+ * Formats a sample for {@code --verbose}: every group, member, collection and node, and the memory
+ * plans.
  */
 final class StatusDetail {
 
     private StatusDetail() {}
 
     /** Returns lines that are safe to print on a terminal. */
-    static List<String> lines(StatusSnapshot snapshot) {
-        JsonNode status = snapshot.status();
+    static List<String> lines(StatusSample sample) {
+        JsonNode status = sample.status();
         var lines = new ArrayList<String>();
-        if (snapshot.isStandalone()) {
-            lines.add(standaloneLine(status, snapshot.level()));
+        if (sample.isStandalone()) {
+            lines.add(standaloneLine(status, sample.level()));
         } else {
-            lines.addAll(ClusterSummary.lines(snapshot));
+            lines.addAll(ClusterSummary.lines(sample));
         }
-        lines.addAll(StatusScreen.problemLines(snapshot, false));
+        lines.addAll(StatusScreen.problemLines(sample, false));
         // In other layouts, the groups already list every node.
-        if (snapshot.hasEqualNodes())
-            addSection(lines, NodeSummary.lines(status, snapshot.level()));
+        if (sample.hasEqualNodes()) addSection(lines, NodeSummary.lines(status, sample.level()));
         for (JsonNode node : status.path("nodes")) {
             addSection(
                     lines, MemoryTable.lines(node.path("id").asString("?"), node.path("memory")));
         }
-        JsonNode coordinator = snapshot.coordinator();
+        JsonNode coordinator = sample.coordinator();
         addSection(
                 lines,
                 MemoryTable.lines(
                         "coordinator " + coordinator.path("coordinator_uri").asString("?"),
                         coordinator.path("memory")));
         addSection(
-                lines, snapshot.reshardings().valueStream().map(ReshardingText::progress).toList());
+                lines, sample.reshardings().valueStream().map(ReshardingText::progress).toList());
         for (JsonNode each : status.path("reshard_suggestions")) {
             addSection(
                     lines, List.of(ReshardingText.suggestion(each), ReshardingText.command(each)));
         }
-        addSection(lines, snapshot.indexBuildLines());
+        addSection(lines, sample.indexBuildLines());
         addSection(lines, ObjectStoreSummary.lines(status));
-        addSection(lines, snapshot.upgradeLines());
+        addSection(lines, sample.upgradeLines());
         return lines.stream().map(TerminalText::escape).toList();
     }
 

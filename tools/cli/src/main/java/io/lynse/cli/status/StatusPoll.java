@@ -7,7 +7,7 @@ import io.lynse.cli.client.LynseUnreachable;
 /** The result of one attempt to read the status, for a command that repeats its attempts. */
 sealed interface StatusPoll {
 
-    record Received(StatusSnapshot snapshot) implements StatusPoll {}
+    record Received(StatusSample sample) implements StatusPoll {}
 
     /**
      * A failure that a later attempt may not have, for example because the server is restarting.
@@ -19,7 +19,7 @@ sealed interface StatusPoll {
     /** Reads the status. Throws if a retry cannot help, as with a wrong key or certificate. */
     static StatusPoll of(LynseClient client) {
         try {
-            return new Received(StatusSnapshot.fetch(client));
+            return new Received(StatusSample.fetch(client));
         } catch (LynseUnreachable failure) {
             if (failure.isCertificateFailure()) throw failure;
             return new Failed(failure.explanation());
@@ -30,8 +30,8 @@ sealed interface StatusPoll {
     }
 
     default boolean isHealthyAndReplicated() {
-        return this instanceof Received(var snapshot)
-                && snapshot.level() == HealthLevel.HEALTHY
-                && snapshot.groupsAwaitingReplicas().isEmpty();
+        return this instanceof Received(var sample)
+                && sample.level() == HealthLevel.HEALTHY
+                && sample.groupsAwaitingReplicas().isEmpty();
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Formats a snapshot as one screen. If the screen is too small, the node table loses rows, starting
+ * Formats a sample as one screen. If the screen is too small, the node table loses rows, starting
  * with nodes that are up. Problems are never omitted.
  */
 final class StatusScreen {
@@ -34,16 +34,16 @@ final class StatusScreen {
      *
      * @param wrap whether to wrap long sentences. A script expects each problem on one line.
      */
-    static List<String> lines(StatusSnapshot snapshot, boolean wrap) {
-        var top = new ArrayList<String>(List.of(headline(snapshot)));
-        top.addAll(problemLines(snapshot, wrap));
-        var bottom = new ArrayList<>(paragraphs(totals(snapshot), wrap));
-        bottom.addAll(suggestion(snapshot.status().path("reshard_suggestions"), wrap));
+    static List<String> lines(StatusSample sample, boolean wrap) {
+        var top = new ArrayList<String>(List.of(headline(sample)));
+        top.addAll(problemLines(sample, wrap));
+        var bottom = new ArrayList<>(paragraphs(totals(sample), wrap));
+        bottom.addAll(suggestion(sample.status().path("reshard_suggestions"), wrap));
         int tableLines = LINES_MAX - height(top) - height(bottom) - 2;
         var lines = new ArrayList<>(top);
         lines.add("");
-        if (!snapshot.nodes().isEmpty()) {
-            lines.addAll(nodeTable(snapshot, Math.max(NODE_ROWS_MIN, tableLines - 1)));
+        if (!sample.nodes().isEmpty()) {
+            lines.addAll(nodeTable(sample, Math.max(NODE_ROWS_MIN, tableLines - 1)));
             lines.add("");
         }
         lines.addAll(bottom);
@@ -51,9 +51,9 @@ final class StatusScreen {
     }
 
     /** Returns the cause, the action and the command of each problem. */
-    static List<String> problemLines(StatusSnapshot snapshot, boolean wrap) {
+    static List<String> problemLines(StatusSample sample, boolean wrap) {
         var lines = new ArrayList<String>();
-        for (JsonNode problem : snapshot.problems()) {
+        for (JsonNode problem : sample.problems()) {
             lines.addAll(paragraphs(problem(problem), wrap));
             String command = problem.path("command").asString("");
             // A wrapped command could not be copied.
@@ -62,38 +62,38 @@ final class StatusScreen {
         return lines;
     }
 
-    private static String headline(StatusSnapshot snapshot) {
-        String level = snapshot.level().label();
-        if (snapshot.isStandalone()) return "single node " + level;
-        List<JsonNode> nodes = snapshot.nodes();
+    private static String headline(StatusSample sample) {
+        String level = sample.level().label();
+        if (sample.isStandalone()) return "single node " + level;
+        List<JsonNode> nodes = sample.nodes();
         String line = "cluster " + level;
         if (nodes.isEmpty()) return line;
         long up = nodes.stream().filter(node -> !state(node).equals("down")).count();
         line += ", " + up + " of " + count(nodes.size(), "node") + " up";
-        if (!snapshot.hasEqualNodes()) return line;
+        if (!sample.hasEqualNodes()) return line;
         return line
                 + nodes.stream()
                         .filter(node -> node.path("leader").asBoolean(false))
                         .map(node -> ", leader " + TerminalText.escape(text(node, "id")))
                         .findFirst()
                         .orElse(", no leader")
-                + NodeSummary.factor(snapshot.status());
+                + NodeSummary.factor(sample.status());
     }
 
     // Scripts depend on the documented form "degraded: [CODE] MESSAGE".
     private static List<String> problem(JsonNode problem) {
         String code = problem.path("code").asString("");
         String cause =
-                (StatusSnapshot.isInformational(problem) ? "info: " : "degraded: ")
+                (StatusSample.isInformational(problem) ? "info: " : "degraded: ")
                         + (code.isEmpty() ? "" : "[" + code + "] ")
                         + text(problem, "cause");
         String action = problem.path("action").asString("");
         return action.isEmpty() ? List.of(cause) : List.of(cause, "  action: " + action);
     }
 
-    private static List<String> nodeTable(StatusSnapshot snapshot, int rowsMax) {
-        List<JsonNode> nodes = snapshot.nodes();
-        boolean withCpu = snapshot.hasEqualNodes();
+    private static List<String> nodeTable(StatusSample sample, int rowsMax) {
+        List<JsonNode> nodes = sample.nodes();
+        boolean withCpu = sample.hasEqualNodes();
         if (nodes.size() <= rowsMax) return NodeSummary.compactTable(nodes, withCpu);
         List<JsonNode> ranked =
                 nodes.stream()
@@ -115,23 +115,23 @@ final class StatusScreen {
         return lines;
     }
 
-    private static List<String> totals(StatusSnapshot snapshot) {
-        JsonNode status = snapshot.status();
-        var lines = new ArrayList<>(coordinators(snapshot.coordinators()));
-        lines.addAll(groups(snapshot.groups()));
+    private static List<String> totals(StatusSample sample) {
+        JsonNode status = sample.status();
+        var lines = new ArrayList<>(coordinators(sample.coordinators()));
+        lines.addAll(groups(sample.groups()));
         lines.addAll(
                 limit(status.path("moves").valueStream().map(NodeSummary::move).toList(), "moves"));
         lines.addAll(
                 limit(
-                        snapshot.reshardings().valueStream().map(ReshardingText::progress).toList(),
+                        sample.reshardings().valueStream().map(ReshardingText::progress).toList(),
                         "reshardings"));
-        lines.addAll(limit(snapshot.indexBuildLines(), "index builds"));
+        lines.addAll(limit(sample.indexBuildLines(), "index builds"));
         lines.addAll(ObjectStoreSummary.compactLines(status));
-        lines.addAll(snapshot.upgradeLines());
+        lines.addAll(sample.upgradeLines());
         String data =
-                snapshot.isStandalone()
+                sample.isStandalone()
                         ? "collections and log streams: " + status.path("index_count").asLong(0)
-                        : "collections: " + snapshot.collectionCount();
+                        : "collections: " + sample.collectionCount();
         long events = status.at("/events/total").asLong(0);
         lines.add(events == 0 ? data : data + ", log events: " + events);
         return lines;

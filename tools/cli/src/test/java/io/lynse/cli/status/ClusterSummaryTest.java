@@ -41,6 +41,6 @@ class ClusterSummaryTest {
     private static List<String> lines(JsonNode info) {
         JsonNode missing = JsonMapper.shared().missingNode();
         return StatusDetail.lines(
-                new StatusSnapshot(info, missing, missing, "", missing, missing, List.of()));
+                new StatusSample(info, missing, missing, "", missing, missing, List.of()));
     }
 }

@@ -18,8 +18,8 @@ class StatusScreenTest {
     private final ObjectNode info = JsonNodeFactory.instance.objectNode();
     private final ObjectNode status = JsonNodeFactory.instance.objectNode();
     private final ObjectNode health = JsonNodeFactory.instance.objectNode();
-    private final StatusSnapshot snapshot =
-            new StatusSnapshot(info, status, health, "", MISSING, MISSING, List.of());
+    private final StatusSample sample =
+            new StatusSample(info, status, health, "", MISSING, MISSING, List.of());
 
     @Test
     void coordinatorsAreListedWithTheirVersions() {
@@ -36,7 +36,7 @@ class StatusScreenTest {
 
         assertThat(
                         StatusScreen.lines(
-                                new StatusSnapshot(
+                                new StatusSample(
                                         info, status, health, "", coordinator, MISSING, List.of()),
                                 true))
                 .contains("coordinators: http://x:1 0.2.0, http://y:1 unknown");
@@ -59,13 +59,13 @@ class StatusScreenTest {
                 .put("max_bytes", 64 << 20)
                 .put("refused", 7);
 
-        List<String> lines = StatusScreen.lines(snapshot, true);
+        List<String> lines = StatusScreen.lines(sample, true);
 
         assertFits(lines);
         assertThat(lines.get(2)).endsWith("MEMORY");
         assertThat(lines.get(3)).startsWith("node-0").endsWith(" 25%");
         assertThat(lines.get(4)).startsWith("node-1").endsWith(" -");
-        assertThat(StatusDetail.lines(snapshot).stream().map(line -> line.replaceAll(" +", " ")))
+        assertThat(StatusDetail.lines(sample).stream().map(line -> line.replaceAll(" +", " ")))
                 .containsSubsequence(
                         "memory of node-0",
                         "heap 80.0 MiB 16.0 MiB 320.0 MiB 7",
@@ -81,7 +81,7 @@ class StatusScreenTest {
         shares.addObject().put("name", "busy").put("used_bytes", 1);
         shares.addObject().put("name", "refusing").put("used_bytes", 0).put("refused", 1);
 
-        assertThat(String.join("\n", StatusDetail.lines(snapshot)))
+        assertThat(String.join("\n", StatusDetail.lines(sample)))
                 .contains("busy", "refusing", "16.0 MiB")
                 .doesNotContain("idle");
     }
@@ -107,7 +107,7 @@ class StatusScreenTest {
     void largeHealthyClusterFitsWithEveryNodeAndItsVersion() {
         addCluster(-1);
         health.put("status", "healthy");
-        List<String> lines = StatusScreen.lines(snapshot, true);
+        List<String> lines = StatusScreen.lines(sample, true);
         assertFits(lines);
         assertThat(lines)
                 .startsWith("cluster healthy, 10 of 10 nodes up, leader node-0")
@@ -127,7 +127,7 @@ class StatusScreenTest {
         for (int group = 0; group < 12; group++) {
             status.withArray("moves").addObject().put("group", "g" + group).put("to", "node-1");
         }
-        List<String> lines = StatusScreen.lines(snapshot, true);
+        List<String> lines = StatusScreen.lines(sample, true);
         assertFits(lines);
         assertThat(String.join("\n", lines))
                 .containsSubsequence(
@@ -164,7 +164,7 @@ class StatusScreenTest {
                     .put("state", "stale");
         }
 
-        assertThat(String.join("\n", StatusScreen.lines(snapshot, true)))
+        assertThat(String.join("\n", StatusScreen.lines(sample, true)))
                 .containsSubsequence(
                         "replication factor 3",
                         "groups: 11 healthy, 1 degraded",
@@ -172,7 +172,7 @@ class StatusScreenTest {
                         "adding a replica of g1 on node-2",
                         "g2 is catching up on node-2");
         info.withArray("degraded_reasons").add("g0-9 is out of sync");
-        assertThat(String.join("\n", StatusDetail.lines(snapshot)))
+        assertThat(String.join("\n", StatusDetail.lines(sample)))
                 .containsSubsequence("g0-9  ?  copying", "g1-9  ?  copying", "g2-9  ?  stale")
                 .doesNotContain("out of sync");
     }
@@ -187,7 +187,7 @@ class StatusScreenTest {
                 .put("code", "keys_differ")
                 .put("cause", "The keys files differ.");
 
-        assertThat(StatusDetail.lines(snapshot))
+        assertThat(StatusDetail.lines(sample))
                 .contains(
                         "degraded: [keys_differ] The keys files differ.",
                         "cluster degraded, 10 nodes, leader node-0");
@@ -200,7 +200,7 @@ class StatusScreenTest {
         String cause = "word ".repeat(40);
         for (int i = 0; i < 20; i++) addProblem("p" + i, "critical", cause + "\u001b[2J\n");
         addProblem("metadata_not_replicated", "info", "One owner.");
-        List<String> lines = StatusScreen.lines(snapshot, false);
+        List<String> lines = StatusScreen.lines(sample, false);
         assertThat(lines)
                 .contains("info: [metadata_not_replicated] One owner.")
                 .filteredOn(line -> line.startsWith("degraded: ["))
@@ -217,7 +217,7 @@ class StatusScreenTest {
         addCluster(-1);
         info.withArray("degraded_reasons").add("one owner");
         info.withArray("degraded_codes").add("metadata_not_replicated");
-        var older = new StatusSnapshot(info, MISSING, MISSING, "", MISSING, MISSING, List.of());
+        var older = new StatusSample(info, MISSING, MISSING, "", MISSING, MISSING, List.of());
         assertThat(older.level()).isEqualTo(HealthLevel.HEALTHY);
         info.withArray("degraded_reasons").add("b is down");
         assertThat(StatusScreen.lines(older, false))

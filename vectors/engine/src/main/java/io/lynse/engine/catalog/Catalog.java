@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * An immutable snapshot of a node's databases and collections. During a resharding, several
+ * An immutable version of a node's databases and collections. During a resharding, several
  * generations can have one name. The name then denotes the oldest one that accepts reads, if there
  * is any. Only {@link #generations} and the lookups by id include the others.
  */

@@ -6,7 +6,7 @@ import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.MemtableBudget;
 import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Memtable;
-import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.segment.SegmentSet;
 import io.lynse.model.request.Deadline;
 
@@ -266,18 +266,18 @@ final class FlushCycle implements MemtableBudget.Holder {
 
     private OverlayResolver resolveOverlay(RowTable rows, SegmentSet opened) throws IOException {
         var resolver = new OverlayResolver(opened);
-        for (MemtableSnapshot active = snapshotActive(rows);
+        for (MemtableState active = captureActive(rows);
                 resolver.remaining(active) > MAX_SLOTS_UNDER_LOCK;
-                active = snapshotActive(rows)) {
+                active = captureActive(rows)) {
             resolver.resolve(active);
         }
         return resolver;
     }
 
-    private MemtableSnapshot snapshotActive(RowTable rows) {
+    private MemtableState captureActive(RowTable rows) {
         lock.lock();
         try {
-            return rows.active().snapshot();
+            return rows.active().state();
         } finally {
             lock.unlock();
         }
@@ -289,7 +289,7 @@ final class FlushCycle implements MemtableBudget.Holder {
         lock.lock();
         try {
             if (!owner.isOpen()) return false;
-            resolver.resolve(rows.active().snapshot());
+            resolver.resolve(rows.active().state());
             rows.completeFlush(opened, resolver.overlay(), ids);
             owner.publish();
             return true;

@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.segment.RowLookup;
 import io.lynse.engine.segment.SegmentSet;
@@ -27,7 +27,7 @@ final class OverlayResolver {
     }
 
     /** Returns the number of slots that are not resolved yet. */
-    int remaining(MemtableSnapshot active) {
+    int remaining(MemtableState active) {
         return active.slots() - nextSlot;
     }
 
@@ -36,7 +36,7 @@ final class OverlayResolver {
      *
      * @throws IOException if an overridden row is missing from Lucene
      */
-    void resolve(MemtableSnapshot active) throws IOException {
+    void resolve(MemtableState active) throws IOException {
         for (; nextSlot < active.slots(); nextSlot++) {
             if (!active.existsBelow(nextSlot)) continue;
             if (!lookup.find(active.key(nextSlot))) {

@@ -6,7 +6,7 @@ import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.Memtable;
-import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
@@ -199,7 +199,7 @@ final class RowTable {
 
     /** Receives the parts of a batch that is too large for the memtable. */
     interface Sink {
-        void accept(MemtableSnapshot rows) throws IOException;
+        void accept(MemtableState rows) throws IOException;
     }
 
     /**
@@ -240,7 +240,7 @@ final class RowTable {
                 do {
                     step.write(row++);
                 } while (row < count && part.bytes() < partBytes);
-                sink.accept(part.snapshot());
+                sink.accept(part.state());
             } finally {
                 active = published;
                 part.release();
@@ -296,7 +296,7 @@ final class RowTable {
         mayHoldAttachments = true;
         int slot = active.find(ids, row);
         EncodedAttachments inMemtable =
-                slot == MemtableSnapshot.ABSENT ? null : active.attachments(slot);
+                slot == MemtableState.ABSENT ? null : active.attachments(slot);
         // The sparse index of a memtable requires a new vector number for a new sparse vector.
         if (inMemtable != null && batch instanceof AttachmentBatch.Named) {
             active.setAttachments(slot, changed(inMemtable, batch, stored, row));
@@ -308,7 +308,7 @@ final class RowTable {
         EncodedAttachments attached =
                 changed(before.copyAttachments(_ -> true), batch, stored, row);
         boolean tombstoned;
-        if (slot == MemtableSnapshot.ABSENT) {
+        if (slot == MemtableState.ABSENT) {
             LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
             tombstoned = lower.tombstoned;
             slot = openSlot(ids, row, lower);
@@ -414,7 +414,7 @@ final class RowTable {
     /** Returns the slot for a row that is about to be written as live, and updates the counts. */
     private int slotToOverwrite(Ids ids, int row, long clock, int position) throws IOException {
         int slot = active.find(ids, row);
-        if (slot != MemtableSnapshot.ABSENT) {
+        if (slot != MemtableState.ABSENT) {
             if (active.isDeleted(slot)) counter.recordTombstoneChange(false);
             return slot;
         }
@@ -470,7 +470,7 @@ final class RowTable {
         EncodedAttachments attached = changes.applyTo(before.copyAttachments(changes::keeps));
         mayHoldAttachments |= !attached.isEmpty();
         int slot = active.find(ids, row);
-        if (slot == MemtableSnapshot.ABSENT) {
+        if (slot == MemtableState.ABSENT) {
             slot = openSlot(ids, row, Objects.requireNonNull(findBelow(ids, row)));
         }
         active.copyIn(slot, vector, fields, attached, /* deleted= */ false);
@@ -507,7 +507,7 @@ final class RowTable {
         EncodedAttachments attached = removal.applyTo(before.copyAttachments(removal::keeps));
         mayHoldAttachments |= !attached.isEmpty();
         int slot = active.find(ids, row);
-        if (slot == MemtableSnapshot.ABSENT) {
+        if (slot == MemtableState.ABSENT) {
             LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
             active.copyIn(openSlot(ids, row, lower), vector, fields, attached, lower.tombstoned);
         } else {
@@ -525,10 +525,10 @@ final class RowTable {
      */
     boolean needsFlushFor(CopiedRows copies) throws IOException {
         Ids ids = copies.ids();
-        MemtableSnapshot slots = active.snapshot();
+        MemtableState slots = active.state();
         for (int row = 0; row < ids.size(); row++) {
             int slot = active.find(ids, row);
-            if (slot == MemtableSnapshot.ABSENT) {
+            if (slot == MemtableState.ABSENT) {
                 if (!copies.exists(row) && findBelow(ids, row) != null) return true;
             } else if (!copies.exists(row)
                     || !copies.stamp(row)
@@ -574,9 +574,9 @@ final class RowTable {
         CopiedRows.Row copy = copies.read(row);
         OrderStamp stamp = copy.stamp();
         int slot = active.find(ids, row);
-        LowerVersion lower = slot == MemtableSnapshot.ABSENT ? findBelow(ids, row) : null;
+        LowerVersion lower = slot == MemtableState.ABSENT ? findBelow(ids, row) : null;
         boolean hadTombstone = false;
-        if (slot != MemtableSnapshot.ABSENT) {
+        if (slot != MemtableState.ABSENT) {
             hadTombstone = active.isDeleted(slot);
         } else if (lower != null) {
             hadTombstone = lower.tombstoned;
@@ -598,8 +598,7 @@ final class RowTable {
     /** Finds the contents of a row. Returns null if the row does not exist or has a tombstone. */
     @Nullable RowLocation locateLive(Ids ids, int row) throws IOException {
         int slot = active.find(ids, row);
-        if (slot != MemtableSnapshot.ABSENT)
-            return active.isDeleted(slot) ? null : locate(ids, row);
+        if (slot != MemtableState.ABSENT) return active.isDeleted(slot) ? null : locate(ids, row);
         LowerVersion lower = findBelow(ids, row);
         return lower == null || lower.tombstoned ? null : existingBelow(ids, row);
     }
@@ -625,8 +624,8 @@ final class RowTable {
     void setTombstones(Ids ids, boolean tombstone) throws IOException {
         for (int row = 0; row < ids.size(); row++) {
             int slot = active.find(ids, row);
-            LowerVersion lower = slot == MemtableSnapshot.ABSENT ? findBelow(ids, row) : null;
-            if (slot == MemtableSnapshot.ABSENT && lower == null) continue;
+            LowerVersion lower = slot == MemtableState.ABSENT ? findBelow(ids, row) : null;
+            if (slot == MemtableState.ABSENT && lower == null) continue;
             boolean before = lower == null ? active.isDeleted(slot) : lower.tombstoned;
             if (before == tombstone) continue;
             if (lower != null) slot = openSlot(ids, row, lower);
@@ -644,8 +643,8 @@ final class RowTable {
                 mayHoldAttachments && mayExist
                         ? keptAttachments(ids, row)
                         : EncodedAttachments.NONE;
-        int slot = mayExist ? active.find(ids, row) : MemtableSnapshot.ABSENT;
-        if (slot != MemtableSnapshot.ABSENT) {
+        int slot = mayExist ? active.find(ids, row) : MemtableState.ABSENT;
+        if (slot != MemtableState.ABSENT) {
             if (active.isDeleted(slot)) counter.recordTombstoneChange(false);
             if (fields == null) fields = active.fields(slot);
             if (fields == null) fields = existingBelow(ids, row).fields();
@@ -675,7 +674,7 @@ final class RowTable {
     /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */
     private int openSlot(Ids ids, int row, LowerVersion lower) {
         int slot = active.openSlot(ids, row, true, lower.clock, lower.place);
-        if (lower.frozenSlot != MemtableSnapshot.ABSENT) {
+        if (lower.frozenSlot != MemtableState.ABSENT) {
             layers.overlay().overrideFrozen(lower.frozenSlot, slot);
         } else {
             layers.overlay().overrideDoc(lower.segment, lower.doc, slot);
@@ -689,9 +688,9 @@ final class RowTable {
      */
     private @Nullable LowerVersion findBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
-        int slot = frozen == null ? MemtableSnapshot.ABSENT : frozen.rows().find(ids, row);
-        if (frozen != null && slot != MemtableSnapshot.ABSENT) {
-            MemtableSnapshot table = frozen.rows();
+        int slot = frozen == null ? MemtableState.ABSENT : frozen.rows().find(ids, row);
+        if (frozen != null && slot != MemtableState.ABSENT) {
+            MemtableState table = frozen.rows();
             return new LowerVersion(
                     table.isDeleted(table.currentVersion(slot)),
                     table.clock(slot),
@@ -706,7 +705,7 @@ final class RowTable {
                 found.tombstoned(),
                 found.rows().clock(found.doc()),
                 found.rows().place(found.doc()),
-                MemtableSnapshot.ABSENT,
+                MemtableState.ABSENT,
                 found.segment(),
                 found.doc());
     }
@@ -716,7 +715,7 @@ final class RowTable {
         if (ids instanceof Ids.Mixed && !ids.get(row).isStorable()) return null;
         int slot = active.find(ids, row);
         RowLocation found =
-                slot == MemtableSnapshot.ABSENT ? null : active.snapshot().locate(slot, dimension);
+                slot == MemtableState.ABSENT ? null : active.state().locate(slot, dimension);
         return found != null ? found : locateBelow(ids, row);
     }
 
@@ -726,8 +725,8 @@ final class RowTable {
      */
     private @Nullable RowLocation locateBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
-        int slot = frozen == null ? MemtableSnapshot.ABSENT : frozen.rows().find(ids, row);
-        if (frozen != null && slot != MemtableSnapshot.ABSENT) {
+        int slot = frozen == null ? MemtableState.ABSENT : frozen.rows().find(ids, row);
+        if (frozen != null && slot != MemtableState.ABSENT) {
             RowLocation found = frozen.rows().locate(slot, dimension);
             if (found != null) return found;
         }
@@ -750,7 +749,7 @@ final class RowTable {
 
     private void rejectExistingIds(Ids ids) throws IOException {
         for (int row = 0; row < ids.size(); row++) {
-            if (active.find(ids, row) != MemtableSnapshot.ABSENT || findBelow(ids, row) != null) {
+            if (active.find(ids, row) != MemtableState.ABSENT || findBelow(ids, row) != null) {
                 throw invalidIds("external id " + ids.get(row) + " already exists");
             }
         }

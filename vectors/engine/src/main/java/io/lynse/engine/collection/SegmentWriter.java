@@ -111,7 +111,7 @@ final class SegmentWriter {
     void reopen(RowTable rows) throws IOException {
         SegmentSet next = open(rows);
         var resolver = new OverlayResolver(next);
-        resolver.resolve(rows.active().snapshot());
+        resolver.resolve(rows.active().state());
         rows.completeFlush(next, resolver.overlay(), rows.filter());
     }
 

@@ -78,7 +78,7 @@ public final class IdBloomFilter {
      *
      * @param flushed the flushed rows, or null after a merge
      */
-    public IdBloomFilter update(SegmentSet next, @Nullable MemtableSnapshot flushed)
+    public IdBloomFilter update(SegmentSet next, @Nullable MemtableState flushed)
             throws IOException {
         for (int slot = 0; flushed != null && slot < flushed.slots(); slot++) {
             if (!flushed.existsBelow(slot)) add(flushed.key(slot));

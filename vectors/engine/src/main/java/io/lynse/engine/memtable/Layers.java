@@ -61,7 +61,7 @@ public final class Layers {
                     "cannot freeze: a memtable is already frozen, or none is active");
         }
         segments.reader().incRef();
-        var frozenLayer = new Layer(active.snapshot(), overlay);
+        var frozenLayer = new Layer(active.state(), overlay);
         return new Layers(
                 segments, frozenLayer, next, new Overlay(segments, frozenLayer.rows().slots()));
     }
@@ -91,7 +91,7 @@ public final class Layers {
     }
 
     public @Nullable Layer activeLayer() {
-        return active == null || overlay == null ? null : new Layer(active.snapshot(), overlay);
+        return active == null || overlay == null ? null : new Layer(active.state(), overlay);
     }
 
     public boolean retain() {

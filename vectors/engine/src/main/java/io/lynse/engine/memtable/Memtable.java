@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.LongAdder;
  * of its slot if i &lt; n and the version that superseded it, if any, is at least n. Existing data
  * never changes, except in the columns {@code latest} and {@code supersededBy}. Any newer value in
  * those is at least n, so the reader ignores it. A full column is copied to a larger array, and the
- * old array still has everything that its readers need. A {@link MemtableSnapshot} is therefore
- * only a few references and counts, and one is created for every applied entry. The volatile write
- * that publishes the view makes all earlier writes visible.
+ * old array still has everything that its readers need. A {@link MemtableState} is therefore only a
+ * few references and counts, and one is created for every applied entry. The volatile write that
+ * publishes the view makes all earlier writes visible.
  *
  * <p>A single thread writes, under the collection lock.
  */
@@ -119,7 +119,7 @@ public final class Memtable {
     private int slotCount;
     private int versionCount;
     private long fieldBytes;
-    // Never reset, so a reader of an older snapshot at worst does needless work.
+    // Never reset, so a reader of an older state at worst does needless work.
     private volatile boolean mayLackMainVectors;
 
     /**
@@ -165,9 +165,9 @@ public final class Memtable {
         return scanned.sum();
     }
 
-    /** Returns a snapshot of the current state. The writer also reads through snapshots. */
-    public MemtableSnapshot snapshot() {
-        return new MemtableSnapshot(
+    /** Returns the current state, which is immutable. The writer also reads through it. */
+    public MemtableState state() {
+        return new MemtableState(
                 this,
                 map.reader(),
                 slots,
@@ -181,7 +181,7 @@ public final class Memtable {
                 chunks.rows());
     }
 
-    /** Returns the slot of an id, or {@link MemtableSnapshot#ABSENT}. */
+    /** Returns the slot of an id, or {@link MemtableState#ABSENT}. */
     public int find(Ids ids, int row) {
         return map.reader().find(ids, row);
     }

@@ -37,7 +37,7 @@ public final class MemtableFlush {
      * Writes all rows. After a failure, some rows may have been written, so the writer must not be
      * used again. If the memory pool is full, the writer writes its buffer to a segment early.
      */
-    public static void writeTo(IndexWriter writer, MemtableSnapshot memtable, RowDocument document)
+    public static void writeTo(IndexWriter writer, MemtableState memtable, RowDocument document)
             throws IOException {
         long chargedBytes = 0;
         try {
@@ -59,7 +59,7 @@ public final class MemtableFlush {
     }
 
     private static void write(
-            IndexWriter writer, MemtableSnapshot memtable, int slot, RowDocument document)
+            IndexWriter writer, MemtableState memtable, int slot, RowDocument document)
             throws IOException {
         BytesRef key =
                 memtable.isText(slot) ? memtable.key(slot) : document.key(memtable.intId(slot));
@@ -79,7 +79,7 @@ public final class MemtableFlush {
     }
 
     private static Iterable<? extends IndexableField> document(
-            MemtableSnapshot memtable, int slot, int version, BytesRef key, RowDocument document) {
+            MemtableState memtable, int slot, int version, BytesRef key, RowDocument document) {
         memtable.copyVector(version, document.vector());
         return document.of(
                 key,

@@ -15,18 +15,18 @@ public final class MemtableNorms {
     private float largest;
 
     /**
-     * Returns the norms of all vectors in the snapshot. The array may also contain those of later
+     * Returns the norms of all vectors in the state. The array may also contain those of later
      * vectors.
      */
-    public synchronized float[] of(MemtableSnapshot snapshot, int dimension) {
-        int required = snapshot.vectors();
+    public synchronized float[] of(MemtableState state, int dimension) {
+        int required = state.vectors();
         if (computed < required) {
             if (norms.length < required) {
                 norms = Arrays.copyOf(norms, Math.max(required, 2 * norms.length));
             }
             var vector = new float[dimension];
             for (int i = computed; i < required; i++) {
-                snapshot.copyRow(i, vector);
+                state.copyRow(i, vector);
                 norms[i] = SegmentNorms.norm(vector);
                 largest = Math.max(largest, norms[i]);
             }
@@ -35,8 +35,8 @@ public final class MemtableNorms {
         return norms;
     }
 
-    public synchronized float largest(MemtableSnapshot snapshot, int dimension) {
-        of(snapshot, dimension);
+    public synchronized float largest(MemtableState state, int dimension) {
+        of(state, dimension);
         return largest;
     }
 }

@@ -11,12 +11,12 @@ import java.nio.ByteBuffer;
 
 /** Reads individual rows of a memtable. Row numbers are vector numbers. */
 public final class MemtableRows implements PartRows {
-    private final MemtableSnapshot memtable;
+    private final MemtableState memtable;
     private final int dimension;
 
     private float @Nullable [] vector; // Allocated on first use.
 
-    MemtableRows(MemtableSnapshot memtable, int dimension) {
+    MemtableRows(MemtableState memtable, int dimension) {
         this.memtable = memtable;
         this.dimension = dimension;
     }

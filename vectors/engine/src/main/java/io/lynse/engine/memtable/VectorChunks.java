@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * Append-only off-heap storage for vectors, in chunks. The first chunk starts small and is copied
  * as it grows. Written data is never overwritten, so a reader can keep using the chunks of its
- * snapshot. Only one thread may append.
+ * state. Only one thread may append.
  */
 final class VectorChunks {
 

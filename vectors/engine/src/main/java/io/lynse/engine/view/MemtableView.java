@@ -2,7 +2,7 @@ package io.lynse.engine.view;
 
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.MemtableIndexes;
-import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.segment.RowState;
 import io.lynse.engine.segment.VectorBlock;
@@ -16,7 +16,7 @@ import java.util.List;
 /** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
 public final class MemtableView implements ViewPart {
 
-    private final MemtableSnapshot memtable;
+    private final MemtableState memtable;
     private final int dimension;
     private final @Nullable Layer above;
     // Computed on first use. Concurrent readers may both compute it, which is harmless.
@@ -26,7 +26,7 @@ public final class MemtableView implements ViewPart {
     /**
      * @param above the active memtable if this is the frozen one, and otherwise null
      */
-    MemtableView(MemtableSnapshot memtable, int dimension, @Nullable Layer above) {
+    MemtableView(MemtableState memtable, int dimension, @Nullable Layer above) {
         this.memtable = memtable;
         this.dimension = dimension;
         this.above = above;

@@ -1,7 +1,7 @@
 package io.lynse.engine.view;
 
 import io.lynse.engine.memtable.Layer;
-import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.RowLookup;
 import io.lynse.model.row.RowId;
@@ -55,8 +55,8 @@ public final class RowFinder {
     }
 
     private boolean findIn(@Nullable Layer layer, int partIndex, RowId id) {
-        int slot = layer == null ? MemtableSnapshot.ABSENT : layer.rows().find(id);
-        if (layer == null || slot == MemtableSnapshot.ABSENT) return false;
+        int slot = layer == null ? MemtableState.ABSENT : layer.rows().find(id);
+        if (layer == null || slot == MemtableState.ABSENT) return false;
         int version = layer.rows().currentVersion(slot);
         if (layer.rows().isTombstoneOnly(version)) return false;
         part = partIndex;

@@ -14,7 +14,7 @@ import io.lynse.engine.NaiveCollection;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.transfer.SnapshotTransferFixture;
+import io.lynse.engine.transfer.CheckpointTransferFixture;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -187,7 +187,7 @@ class BlobStorageIT {
         put("a", MIB);
         engine.engine().checkpoint();
         try (Stream<Path> files = Files.list(companion())) {
-            SnapshotTransferFixture.flipBit(
+            CheckpointTransferFixture.flipBit(
                     files.filter(file -> file.toString().endsWith(".dvd")).findAny().orElseThrow(),
                     MIB / 2);
         }

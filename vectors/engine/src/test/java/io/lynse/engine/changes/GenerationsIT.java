@@ -10,7 +10,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.TestPart;
-import io.lynse.engine.transfer.SnapshotTransfers;
+import io.lynse.engine.transfer.CheckpointTransfers;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -174,14 +174,14 @@ class GenerationsIT {
     }
 
     @Test
-    void snapshotCarriesTheAccessAndEndsTheReceiversList() {
+    void checkpointCarriesTheAccessAndEndsTheReceiversList() {
         writeAroundASeal();
         source.setAccess(Mode.SEALED, 3);
         try (var other = new TestEngine(directory.resolve("receiver"))) {
             var receiver = new TestPart(other, other.create("c"));
             ChangeCursor cursor = receiver.changes(ChangeCursor.NONE).next();
 
-            SnapshotTransfers.replace(node.engine(), other.engine());
+            CheckpointTransfers.replace(node.engine(), other.engine());
 
             assertHasOnlyAcceptedEntries(receiver);
             assertThat(other.engine().catalog().access(receiver.id()))

@@ -26,9 +26,9 @@ import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.storage.transfer.CheckpointManifest;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;
@@ -106,8 +106,8 @@ class DiskGuardIT {
     }
 
     @Test
-    void revokesSnapshotLeaseWhenDiskIsLow() {
-        SnapshotLease lease = engine.storage().leaseSnapshot(new NodeId("receiver"));
+    void revokesCheckpointLeaseWhenDiskIsLow() {
+        CheckpointLease lease = engine.storage().leaseCheckpoint(new NodeId("receiver"));
         free.set(30 * MIB);
         Awaitility.await().until(lease::hasEnded);
         assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(1)))
@@ -115,9 +115,9 @@ class DiskGuardIT {
     }
 
     @Test
-    void rejectsSnapshotThatWouldFillTheDisk() {
+    void rejectsCheckpointThatWouldFillTheDisk() {
         var catalog = new CheckpointFile(CheckpointFile.CATALOG, 91 * MIB, 91 * MIB, 0);
-        try (SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
+        try (CheckpointReceiver receiver = engine.storage().checkpointReceiver()) {
             assertThatThrownBy(
                             () ->
                                     receiver.begin(

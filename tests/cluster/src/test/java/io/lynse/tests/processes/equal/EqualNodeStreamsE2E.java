@@ -175,7 +175,7 @@ class EqualNodeStreamsE2E {
 
     /**
      * Fills several log segments of each group and takes a checkpoint, which trims them. A new
-     * member then needs a snapshot.
+     * member then needs a checkpoint.
      */
     private static void trimLogs(Api api) throws IOException {
         List<String> lines =

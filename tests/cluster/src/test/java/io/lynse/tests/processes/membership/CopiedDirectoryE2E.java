@@ -58,7 +58,7 @@ class CopiedDirectoryE2E {
             awaitRequests(traffic, ROWS_BEFORE);
             replica.stop();
             group.awaitState(replica, "stale");
-            snapshot(primary, replica.dataDirectory());
+            copyAtomically(primary, replica.dataDirectory());
             awaitRequests(traffic, ROWS_BEFORE); // writes that the copy does not have
 
             replica.start().awaitReady();
@@ -104,7 +104,7 @@ class CopiedDirectoryE2E {
     void adoptedCopyOfAnOwnerDoesNotBecomeAnOwner() throws IOException {
         Node owner = group.owner();
         Node copy = Node.shard("copy", FreePorts.find(1).getFirst(), group.directory());
-        snapshot(owner, copy.dataDirectory());
+        copyAtomically(owner, copy.dataDirectory());
         Map<String, ?> added = Map.of("group", "sg1", "uri", copy.uri());
         try (copy) {
             copy.start().awaitReady();
@@ -164,7 +164,7 @@ class CopiedDirectoryE2E {
      * Copies the data directory atomically, like a disk snapshot. Files copied from a running node
      * would be inconsistent, and the replica would then be rebuilt.
      */
-    private static void snapshot(Node node, Path to) throws IOException {
+    private static void copyAtomically(Node node, Path to) throws IOException {
         node.pause();
         try {
             copy(node.dataDirectory(), to);

@@ -49,7 +49,7 @@ class KilledCatchUpE2E {
     enum RecoveryPath {
         /** The primary's log still has all entries that the replica lacks. */
         LOG("4GB"),
-        /** The log was trimmed, so the replica first fetches a snapshot. */
+        /** The log was trimmed, so the replica first fetches a checkpoint. */
         FILES("0B");
 
         private final String retainedLog;
@@ -71,7 +71,7 @@ class KilledCatchUpE2E {
     }
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    // The node does not respond while it installs a snapshot.
+    // The node does not respond while it installs a checkpoint.
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int DIMENSION = 1024;
@@ -103,9 +103,9 @@ class KilledCatchUpE2E {
     void start() throws IOException {
         var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
         environment.put("LYNSE_LOG_FOLLOWER_BYTES", recoveryPath.retainedLog);
-        // A replica that is killed after installing a snapshot does not release its lease. The
+        // A replica that is killed after installing a checkpoint does not release its lease. The
         // primary would retain the log for two more minutes, and the next recovery would not need a
-        // snapshot.
+        // checkpoint.
         environment.put("LYNSE_LOG_PIN_AGE", "3s");
         environment.put("LYNSE_CATCH_UP_MB_PER_SEC", "40");
         group =
@@ -140,8 +140,8 @@ class KilledCatchUpE2E {
     }
 
     /**
-     * Overwrites the same rows with new vectors, so that the snapshot does not grow with the number
-     * of kills.
+     * Overwrites the same rows with new vectors, so that the checkpoint does not grow with the
+     * number of kills.
      */
     private void write(int batches) throws IOException {
         String query =
@@ -214,7 +214,7 @@ class KilledCatchUpE2E {
         from = lastLsn();
         write(BATCHES);
         group.api().post("/checkpoint", collection).orFail("checkpoint");
-        // The snapshot covers everything up to here.
+        // The checkpoint covers everything up to here.
         if (recoveryPath == RecoveryPath.FILES) from = end;
     }
 
@@ -228,7 +228,7 @@ class KilledCatchUpE2E {
         if (recoveryPath == RecoveryPath.FILES
                 && target != Stage.FETCHING
                 && awaitStage(Stage.FETCHING, 0).stage() != Stage.CAUGHT_UP) {
-            write(BATCHES / 2); // not in the snapshot, so these come from the log
+            write(BATCHES / 2); // not in the checkpoint, so these come from the log
         }
         ObservedRebuild seen = awaitStage(target, fraction);
         // Choose the time of the kill from the seed, as in the other stages. Installation reports

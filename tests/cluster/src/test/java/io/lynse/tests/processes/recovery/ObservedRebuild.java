@@ -5,8 +5,8 @@ import io.lynse.coordinator.shardclient.control.RebuildProgress;
 import io.lynse.model.cluster.Lsn;
 
 /**
- * The recovery progress of a lagging replica. The numbers are bytes in the snapshot stages and LSNs
- * in the others.
+ * The recovery progress of a lagging replica. The numbers are bytes in the checkpoint stages and
+ * LSNs in the others.
  *
  * @param from the start of the stage
  * @param at the replica's position
@@ -15,7 +15,8 @@ import io.lynse.model.cluster.Lsn;
 record ObservedRebuild(Stage stage, long from, long at, long to) {
 
     /**
-     * The stages, in order. A replica that can catch up from the log skips the two snapshot stages.
+     * The stages, in order. A replica that can catch up from the log skips the two checkpoint
+     * stages.
      */
     enum Stage {
         /** The replica does not respond, or has received nothing yet. */

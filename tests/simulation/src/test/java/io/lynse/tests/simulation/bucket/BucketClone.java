@@ -94,7 +94,7 @@ final class BucketClone {
         Epoch epoch = simulation.reader.highestEpoch(original.cluster, original.id).next();
         UploadPlan plan =
                 UploadPlan.start(original.cluster, original.id, epoch)
-                        .next(contents.snapshotFiles(), GroupContents.PACKS);
+                        .next(contents.checkpointFiles(), GroupContents.PACKS);
         for (PlannedObject object : plan.missing()) {
             simulation.bucket.putNow(object.key(), contents.content(object));
             plan = plan.uploaded(Set.of(object.key()));

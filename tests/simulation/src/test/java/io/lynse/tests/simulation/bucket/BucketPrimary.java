@@ -74,13 +74,13 @@ final class BucketPrimary {
             later(this::uploadCheckpoint);
             return;
         }
-        GroupContents snapshot = applied;
+        GroupContents checkpoint = applied;
         StoredManifest previous =
                 plan.hasStarted()
                         ? null
                         : simulation.reader.restorePoint(group.cluster, group.id).orElse(null);
         if (previous == null || previous.epoch().compareTo(epoch()) >= 0) {
-            startAttempt(snapshot);
+            startAttempt(checkpoint);
             return;
         }
         put(
@@ -90,39 +90,39 @@ final class BucketPrimary {
                 () -> {
                     if (simulation.bug.inherits(previous, simulation.store))
                         plan = plan.inheriting(previous);
-                    startAttempt(snapshot);
+                    startAttempt(checkpoint);
                 });
     }
 
-    private void startAttempt(GroupContents snapshot) {
-        plan = plan.next(snapshot.snapshotFiles(), GroupContents.PACKS);
-        uploadNextObject(snapshot);
+    private void startAttempt(GroupContents checkpoint) {
+        plan = plan.next(checkpoint.checkpointFiles(), GroupContents.PACKS);
+        uploadNextObject(checkpoint);
     }
 
-    private void uploadNextObject(GroupContents snapshot) {
+    private void uploadNextObject(GroupContents checkpoint) {
         List<PlannedObject> missing = plan.missing();
         if (missing.isEmpty()) {
-            publish(snapshot);
+            publish(checkpoint);
             return;
         }
         PlannedObject object = missing.getFirst();
         put(
                 object.key(),
-                snapshot.content(object),
+                checkpoint.content(object),
                 this::uploadCheckpoint,
                 () -> {
                     plan = plan.uploaded(Set.of(object.key()));
-                    uploadNextObject(snapshot);
+                    uploadNextObject(checkpoint);
                 });
     }
 
-    private void publish(GroupContents snapshot) {
+    private void publish(GroupContents checkpoint) {
         StoredManifest own =
                 plan.manifest(
-                        new Lsn(snapshot.lsn()),
+                        new Lsn(checkpoint.lsn()),
                         simulation.bucket.now(),
-                        snapshot.lastSequence(),
-                        snapshot.manifestBlocks());
+                        checkpoint.lastSequence(),
+                        checkpoint.manifestBlocks());
         if (simulation.bug.isFenced(own, simulation.store)
                 || !simulation.bug.publishes(own, simulation.store)) {
             later(this::uploadCheckpoint);
@@ -134,7 +134,7 @@ final class BucketPrimary {
                 manifest.encode(),
                 this::uploadCheckpoint,
                 () -> {
-                    publishedId = snapshot.id();
+                    publishedId = checkpoint.id();
                     if (!group.isPrimary(this)) simulation.deposedUploads++;
                     simulation.delete(
                             simulation.bug.deletedByPrimary(manifest, simulation.store).iterator());

@@ -1,8 +1,8 @@
 package io.lynse.tests.simulation.bucket;
 
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.PackPolicy.FileKind;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
@@ -19,7 +19,7 @@ import java.util.zip.CRC32;
  * The state of a shard group after one log entry. An event is a number that is unique in the run,
  * so events differ even if a forced promotion reuses their sequence numbers.
  *
- * @param id unique in the run. The catalog file of a snapshot contains it.
+ * @param id unique in the run. The catalog file of a checkpoint contains it.
  */
 record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks) {
     static final GroupContents EMPTY = new GroupContents(0, 0, 0, List.of());
@@ -79,7 +79,7 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
         return new GroupContents(entry, lsn + 1, lastSequence, next);
     }
 
-    /** Returns the files of a snapshot, by path. */
+    /** Returns the files of a checkpoint, by path. */
     Map<String, byte[]> files() {
         var files = new LinkedHashMap<String, byte[]>();
         files.put(CATALOG, encode(List.of(id)));
@@ -100,12 +100,12 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
         return content.array();
     }
 
-    List<SnapshotFile> snapshotFiles() {
-        var files = new ArrayList<SnapshotFile>();
+    List<CheckpointFileInfo> checkpointFiles() {
+        var files = new ArrayList<CheckpointFileInfo>();
         files().forEach(
                         (path, bytes) ->
                                 files.add(
-                                        new SnapshotFile(
+                                        new CheckpointFileInfo(
                                                 path, bytes.length, bytes.length, crc32(bytes))));
         return files;
     }

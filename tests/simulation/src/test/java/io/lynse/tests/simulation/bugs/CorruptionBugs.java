@@ -108,10 +108,10 @@ final class CorruptionBugs {
         }
     }
 
-    /** A snapshot is installed without verification. */
+    /** A checkpoint is installed without verification. */
     static final class InstallCorruptFiles extends PlantedBug {
         @Override
-        public boolean verifiesSnapshots() {
+        public boolean verifiesCheckpoints() {
             return false;
         }
     }

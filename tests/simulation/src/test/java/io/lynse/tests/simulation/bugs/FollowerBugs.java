@@ -152,7 +152,7 @@ final class FollowerBugs {
         }
     }
 
-    /** A follower installs a snapshot that it fetched for a stream that has since ended. */
+    /** A follower installs a checkpoint that it fetched for a stream that has since ended. */
     static final class InstallOldFiles extends PlantedBug {
         private final Map<String, Long> stream = new HashMap<>();
 
@@ -162,7 +162,7 @@ final class FollowerBugs {
                     && hello.epoch().compareTo(node.disk.state.seenEpoch()) >= 0) {
                 stream.put(node.address, hello.stream());
             }
-            if (!(event instanceof Event.SnapshotFetched files)
+            if (!(event instanceof Event.CheckpointFetched files)
                     || node.leading() != null
                     || files.stream() == stream.getOrDefault(node.address, 0L)) {
                 return List.of(event);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The disk of a host. The production {@link DiskBudget} admits the snapshot transfers. */
+/** The disk of a host. The production {@link DiskBudget} admits the checkpoint transfers. */
 final class ModelDisk implements DiskSpace {
 
     private static final long TRANSFER_STEP_BYTES = 8L << 20;
@@ -67,21 +67,21 @@ final class ModelDisk implements DiskSpace {
                 memberBytes);
     }
 
-    /** Receives the next part of a snapshot. Returns false if the budget refuses the transfer. */
-    boolean receive(String uri, Replica replica, long snapshotBytes) {
+    /** Receives the next part of a checkpoint. Returns false if the budget refuses the transfer. */
+    boolean receive(String uri, Replica replica, long checkpointBytes) {
         if (!transfers.containsKey(uri)) {
-            if (budget.reserve(pathOf(uri), () -> snapshotBytes - replica.bytes, this, watermarks)
+            if (budget.reserve(pathOf(uri), () -> checkpointBytes - replica.bytes, this, watermarks)
                     > 0) return false;
             transfers.put(uri, everFilledBytes);
         }
-        long step = Math.min(TRANSFER_STEP_BYTES, snapshotBytes - replica.bytes);
+        long step = Math.min(TRANSFER_STEP_BYTES, checkpointBytes - replica.bytes);
         replica.bytes += Math.min(step, freeBytes());
         long filledMeanwhile = everFilledBytes - transfers.getOrDefault(uri, 0L);
         if (freeBytes() + filledMeanwhile < watermarks.hardFreeBytes()) {
             throw new Violation(
                     "no copy passes the hard watermark", uri + " leaves " + freeBytes() + " bytes");
         }
-        if (replica.bytes == snapshotBytes) endTransfer(uri);
+        if (replica.bytes == checkpointBytes) endTransfer(uri);
         return true;
     }
 

@@ -12,8 +12,8 @@ import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
-import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
 import io.lynse.objectstore.restore.RestoreSources;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.tests.oracle.RestoreReport;
@@ -168,7 +168,8 @@ final class EncodedBucket {
         var checksum = new CRC32();
         checksum.update(content);
         var file =
-                new SnapshotFile(path, content.length, content.length, (int) checksum.getValue());
+                new CheckpointFileInfo(
+                        path, content.length, content.length, (int) checksum.getValue());
         String key = BucketLayout.file(clusterId, group, EPOCH, serial, file);
         objects.put(key, content);
         return new ManifestFile(file, key);

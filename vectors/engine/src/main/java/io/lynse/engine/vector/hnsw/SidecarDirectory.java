@@ -20,9 +20,9 @@ import java.util.function.LongPredicate;
 
 /**
  * Keeps each {@link GraphFile} and index file as long as its segment. The files belong to no
- * commit, so snapshots and backups omit them, and Lucene would delete them if this class did not
- * hide them. A release that does not know a suffix therefore deletes its files when it opens the
- * index.
+ * commit, so checkpoint transfers and backups omit them, and Lucene would delete them if this class
+ * did not hide them. A release that does not know a suffix therefore deletes its files when it
+ * opens the index.
  */
 public final class SidecarDirectory extends FilterDirectory {
 

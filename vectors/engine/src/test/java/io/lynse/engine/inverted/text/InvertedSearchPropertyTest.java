@@ -81,7 +81,7 @@ class InvertedSearchPropertyTest {
                     List.of("tags", "more", "tags"),
                     List.of("more.note", "note", "n"));
 
-    private record Snapshot(List<ReadView> views, NaiveCorpus model) {}
+    private record Capture(List<ReadView> views, NaiveCorpus model) {}
 
     @TempDir Path directory;
     private final SegmentIndexCache cache = new SegmentIndexCache(64 << 20);
@@ -93,7 +93,7 @@ class InvertedSearchPropertyTest {
                     1,
                     FlushObserver.NONE);
     private final List<Collection> groups = new ArrayList<>();
-    private final List<Snapshot> snapshots = new ArrayList<>();
+    private final List<Capture> captures = new ArrayList<>();
     private final NaiveCorpus model = new NaiveCorpus();
     private Random random = new Random(1);
     private long lsn;
@@ -109,8 +109,8 @@ class InvertedSearchPropertyTest {
 
     @AfterEach
     void close() throws IOException {
-        for (Snapshot snapshot : snapshots) {
-            for (ReadView view : snapshot.views()) view.close();
+        for (Capture capture : captures) {
+            for (ReadView view : capture.views()) view.close();
         }
         groups.forEach(Collection::close);
         flushes.close();
@@ -135,8 +135,8 @@ class InvertedSearchPropertyTest {
                     model.rows.values().removeIf(Document::deleted);
                 }
             }
-            compare(snapshot());
-            compare(snapshots.get(Math.max(0, step - random.nextInt(6))));
+            compare(capture());
+            compare(captures.get(Math.max(0, step - random.nextInt(6))));
         }
         assertThat(cache.bytes()).isPositive();
     }
@@ -148,13 +148,13 @@ class InvertedSearchPropertyTest {
         long[] ids = LongStream.range(0, 4_500).map(i -> i * 7 % 4_500).toArray();
         upsert(ids);
         attach(ids);
-        Snapshot inMemtable = snapshot();
+        Capture inMemtable = capture();
         groups.getFirst().flush();
-        Snapshot allLive = snapshot();
+        Capture allLive = capture();
         mark(random.longs(500, 0, 4_500).distinct().toArray(), true);
-        for (Snapshot snapshot : List.of(inMemtable, allLive, snapshot())) {
-            compare(snapshot);
-            FilteredRows all = FilteredRows.all(snapshot.views().getFirst());
+        for (Capture capture : List.of(inMemtable, allLive, capture())) {
+            compare(capture);
+            FilteredRows all = FilteredRows.all(capture.views().getFirst());
             for (int i = 0; i < 5 * seedCount(); i++) {
                 String words = words(12);
                 int k = 1 + random.nextInt(20);
@@ -177,8 +177,8 @@ class InvertedSearchPropertyTest {
         for (int step = 0; step < 20; step++) {
             mark(random.longs(4, 0, ids.length).distinct().toArray(), random.nextBoolean());
             upsert(random.nextInt(ids.length));
-            compare(snapshot());
-            compare(snapshots.get(Math.max(0, step - 2)));
+            compare(capture());
+            compare(captures.get(Math.max(0, step - 2)));
         }
     }
 
@@ -201,7 +201,7 @@ class InvertedSearchPropertyTest {
         open(1);
         upsert(1, 2, 3);
         attach(1, 2, 3);
-        FilteredRows all = FilteredRows.all(snapshot().views().getFirst());
+        FilteredRows all = FilteredRows.all(capture().views().getFirst());
         var text = new TextSearcher(cache);
         var sparse = new SparseSearcher(cache);
         String manyTerms =
@@ -258,15 +258,15 @@ class InvertedSearchPropertyTest {
     }
 
     private List<TextIndex> cover(MemtablePostings<TextIndex> index) throws IOException {
-        MemtableView memtable = snapshot().views().getFirst().memtables().getFirst();
+        MemtableView memtable = capture().views().getFirst().memtables().getFirst();
         return index.cover(memtable, new WorkTimer(LATER));
     }
 
-    private void compare(Snapshot snapshot) throws IOException {
+    private void compare(Capture capture) throws IOException {
         int k = random.nextInt(4) == 0 ? 10_000 : random.nextInt(12);
         Condition where = random.nextInt(3) == 0 ? new Condition(NaiveCorpus.FILTER) : null;
         var scopes = new ArrayList<FilteredRows>();
-        for (ReadView view : snapshot.views()) scopes.add(scope(view, where));
+        for (ReadView view : capture.views()) scopes.add(scope(view, where));
         var query =
                 new TextQuery(
                         words(8),
@@ -274,10 +274,10 @@ class InvertedSearchPropertyTest {
                         k,
                         false,
                         where);
-        TextStatistics expectedStatistics = snapshot.model().statistics(query);
-        List<Scored> expectedText = snapshot.model().searchText(query);
+        TextStatistics expectedStatistics = capture.model().statistics(query);
+        List<Scored> expectedText = capture.model().searchText(query);
         SparseVector vector = sparseVector();
-        List<Scored> expectedSparse = snapshot.model().searchSparse(vector, k, where != null);
+        List<Scored> expectedSparse = capture.model().searchSparse(vector, k, where != null);
         for (SegmentIndexCache indexes : List.of(cache, noCache)) {
             var text = new TextSearcher(indexes);
             TextStatistics global = TextStatistics.EMPTY;
@@ -296,9 +296,7 @@ class InvertedSearchPropertyTest {
                 var single = SparseVector.of(new long[] {vector.index(i)}, new float[] {1});
                 assertThat(frequencies[i])
                         .isEqualTo(
-                                snapshot.model()
-                                        .searchSparse(single, 10_000, where != null)
-                                        .size());
+                                capture.model().searchSparse(single, 10_000, where != null).size());
             }
 
             var textHits = new ArrayList<Scored>();
@@ -363,9 +361,9 @@ class InvertedSearchPropertyTest {
         }
     }
 
-    private Snapshot snapshot() {
-        snapshots.add(new Snapshot(groups.stream().map(Collection::view).toList(), model.copy()));
-        return snapshots.getLast();
+    private Capture capture() {
+        captures.add(new Capture(groups.stream().map(Collection::view).toList(), model.copy()));
+        return captures.getLast();
     }
 
     private interface GroupChange {

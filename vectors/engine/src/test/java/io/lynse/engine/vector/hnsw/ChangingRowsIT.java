@@ -73,12 +73,12 @@ class ChangingRowsIT {
 
     @Test
     void countsAreExactForViewsInAnyOrder() throws IOException {
-        record Snapshot(ReadView view, TermCounter counter, BitSet live) {}
+        record Capture(ReadView view, TermCounter counter, BitSet live) {}
         int size = 6_000;
         var random = new Random(1);
         var live = new BitSet();
         live.set(0, size);
-        var snapshots = new ArrayList<Snapshot>();
+        var captures = new ArrayList<Capture>();
         try (ScratchRows rows = load(size)) {
             InvertedIndex index = flushAndIndex(rows);
             for (int step = 0; step < 300; step++) {
@@ -87,11 +87,10 @@ class ChangingRowsIT {
                 rows.setTombstones(Ids.of(ids), deletes);
                 for (long id : ids) live.set((int) id, !deletes);
                 if (step % 70 == 0) rows.flush();
-                snapshots.add(
-                        new Snapshot(rows.view(), counter(rows, index), (BitSet) live.clone()));
+                captures.add(new Capture(rows.view(), counter(rows, index), (BitSet) live.clone()));
 
                 for (int query = 0; query < 5; query++) {
-                    Snapshot old = snapshots.get(Math.max(0, step - random.nextInt(4)));
+                    Capture old = captures.get(Math.max(0, step - random.nextInt(4)));
                     TermCounter counter =
                             random.nextBoolean()
                                     ? old.counter
@@ -101,7 +100,7 @@ class ChangingRowsIT {
                             .isEqualTo(old.live.stream().filter(id -> id % term == 0).count());
                 }
             }
-            for (Snapshot snapshot : snapshots) snapshot.view.close();
+            for (Capture capture : captures) capture.view.close();
         }
     }
 

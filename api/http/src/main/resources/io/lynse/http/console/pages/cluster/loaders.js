@@ -5,14 +5,14 @@ import { clusterOf, layoutOf } from './model.js';
 /** @import { Cluster } from './model.js' */
 /** @import { Activity, Health, History, Status } from './responses.js' */
 
-/** @typedef {Cluster & {status: Status}} Snapshot */
+/** @typedef {Cluster & {status: Status}} ClusterSample */
 
 export const CHART_MINUTES = 15;
 const EVENTS_SHOWN = 100;
 
 /**
  * @param {AbortSignal} signal
- * @returns {Promise<Snapshot>}
+ * @returns {Promise<ClusterSample>}
  */
 export async function loadCluster(signal) {
   /** @type {Status} */

@@ -17,7 +17,7 @@
  * @property {string} reason empty unless the member has a problem
  * @property {string | null} version
  * @property {{entries: number, seconds: number} | null} lag null for a primary, or if unknown
- * @property {{done: number, total: number} | null} transfer the bytes of an incoming snapshot
+ * @property {{done: number, total: number} | null} transfer the bytes of an incoming checkpoint
  */
 
 /**
@@ -196,7 +196,7 @@ function stateOf(group, member, replicaState, planned) {
 }
 
 /**
- * A coordinator reports no moves, so its snapshot transfers are taken from the members.
+ * A coordinator reports no moves, so its checkpoint transfers are taken from the members.
  * @param {Status} status
  * @param {Group[]} groups
  * @returns {Move[]}
@@ -225,7 +225,7 @@ export function switchoverTargets(group) {
 }
 
 /**
- * Returns the replicas that can receive a snapshot from the primary.
+ * Returns the replicas that can receive a checkpoint from the primary.
  * @param {Group} group
  */
 export function rebuildTargets(group) {

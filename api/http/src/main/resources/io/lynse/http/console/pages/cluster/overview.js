@@ -5,7 +5,7 @@ import { badge } from '../../lib/states.js';
 import { backup } from './operations.js';
 import { reshard } from './resharding.js';
 
-/** @import { Snapshot } from './loaders.js' */
+/** @import { ClusterSample } from './loaders.js' */
 /** @import { Tone } from './model.js' */
 /** @import { Perform } from './operations.js' */
 /** @import { Health, Problem } from './responses.js' */
@@ -16,7 +16,7 @@ const HEALTH_TONES = { healthy: 'good', degraded: 'warning', down: 'critical' };
 const LAYOUT_NAMES = { standalone: 'Standalone node', coordinator: 'Coordinator', equal: 'Equal nodes' };
 
 /**
- * @param {Snapshot} cluster
+ * @param {ClusterSample} cluster
  * @param {Health | null} health null if the current health is unknown
  * @param {number} loadedAt
  * @param {Perform} perform
@@ -42,7 +42,7 @@ export function heading(cluster, health, loadedAt, perform) {
 }
 
 /**
- * @param {Snapshot} cluster
+ * @param {ClusterSample} cluster
  * @returns {string[]}
  */
 function facts({ layout, nodes, groups, status }) {

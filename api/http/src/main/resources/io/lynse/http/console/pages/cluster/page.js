@@ -16,7 +16,7 @@ import { timeline } from './timeline.js';
 import { moveList, uploadCard } from './transfers.js';
 
 /** @import { Route } from '../../lib/route.js' */
-/** @import { Snapshot } from './loaders.js' */
+/** @import { ClusterSample } from './loaders.js' */
 /** @import { Operation } from './operations.js' */
 
 const REFRESH_MILLIS = 2000;
@@ -75,22 +75,22 @@ export function mount(root, route) {
     else render(html`${errorState(cluster.error, refreshAll)}${problemList(health.value?.problems ?? [])}`, root);
   }
 
-  /** @param {Snapshot} snapshot */
-  function content(snapshot) {
+  /** @param {ClusterSample} sample */
+  function content(sample) {
     return html`
-      ${heading(snapshot, health.error || cluster.error ? null : health.value, cluster.loadedAt, perform)}
+      ${heading(sample, health.error || cluster.error ? null : health.value, cluster.loadedAt, perform)}
       ${cluster.error ? outdatedNotice() : nothing}
       ${section(health, ({ problems }) => problemList(problems))}
-      ${moveList(snapshot.moves)}
-      ${reshardingCard(snapshot.status, progress.error ? [] : (progress.value ?? []), snapshot.groups.length, perform)}
+      ${moveList(sample.moves)}
+      ${reshardingCard(sample.status, progress.error ? [] : (progress.value ?? []), sample.groups.length, perform)}
       <section id="activity" class="card stack" aria-label="Activity">
         ${section(activity, (value) => charts.view(value))}
       </section>
-      ${nodeTable(snapshot, perform)}
-      ${groupTable(snapshot, perform)}
+      ${nodeTable(sample, perform)}
+      ${groupTable(sample, perform)}
       <div class="lower">
         <section id="timeline" class="card stack"><h2>Timeline</h2>${section(history, timeline)}</section>
-        ${uploadCard(snapshot.status)}
+        ${uploadCard(sample.status)}
       </div>
       ${outcomes.view()}
     `;

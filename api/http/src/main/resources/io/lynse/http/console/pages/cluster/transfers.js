@@ -17,7 +17,7 @@ export function moveList(moves) {
   `;
 }
 
-/** @param {Move} move the size is unknown unless a snapshot is being copied */
+/** @param {Move} move the size is unknown unless a checkpoint is being copied */
 function moveItem(move) {
   const { done, total } = move;
   const label = moveLabel(move);

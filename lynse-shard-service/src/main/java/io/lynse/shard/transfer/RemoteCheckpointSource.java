@@ -7,13 +7,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Another member from which this node fetches a snapshot. All methods block and fail with
+ * Another member from which this node fetches a checkpoint. All methods block and fail with
  * LynseException, which is NotFound if the lease no longer exists.
  */
-public interface RemoteSnapshotSource {
+public interface RemoteCheckpointSource {
 
     /**
-     * A snapshot that the source holds for this node.
+     * A checkpoint that the source holds for this node.
      *
      * @param id the id of the lease
      */
@@ -30,9 +30,9 @@ public interface RemoteSnapshotSource {
     }
 
     /**
-     * Acquires a lease on a snapshot.
+     * Acquires a lease on a checkpoint.
      *
-     * @param forceNew whether to replace an existing lease with a new snapshot
+     * @param forceNew whether to replace an existing lease with a new checkpoint
      * @throws IllegalArgumentException if the source returns an invalid manifest
      */
     Lease acquireLease(boolean forceNew);
@@ -41,7 +41,7 @@ public interface RemoteSnapshotSource {
      * Fetches ranges of files. The call may end early, and the chunks delivered until then remain
      * valid.
      *
-     * @param ranges the ranges, at most {@link SnapshotFetch#BYTES_PER_CALL_MAX} bytes in total
+     * @param ranges the ranges, at most {@link CheckpointFetch#BYTES_PER_CALL_MAX} bytes in total
      */
     void fetch(String id, List<MissingRange> ranges, ChunkConsumer consumer);
 

@@ -35,8 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Test fixture with a snapshot source that has some collections, and an empty receiver. */
-public abstract class SnapshotTransferFixture {
+/** Test fixture with a checkpoint source that has some collections, and an empty receiver. */
+public abstract class CheckpointTransferFixture {
 
     static final int DIMENSION = 8;
     static final LogSettings SMALL_SEGMENTS =

@@ -18,18 +18,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Atomically replaces a node's data with a fetched snapshot. The marker file {@code install} is the
- * commit point. A crash before it is durable leaves the old data. After a later crash, the next
+ * Atomically replaces a node's data with a fetched checkpoint. The marker file {@code install} is
+ * the commit point. A crash before it is durable leaves the old data. After a later crash, the next
  * startup finishes the installation.
  *
  * <p>Each top-level file or directory is replaced separately: the old one moves to {@code
  * outgoing}, and then the new one moves into place. A name that is still in {@code incoming} has
  * not been installed yet, so every step is idempotent. Other files in the data directory (node id,
- * membership, cluster metadata) are not part of the snapshot and are kept.
+ * membership, cluster metadata) are not part of the checkpoint and are kept.
  */
-public final class SnapshotInstaller {
+public final class CheckpointInstaller {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotInstaller.class);
+    private static final Logger log = LoggerFactory.getLogger(CheckpointInstaller.class);
 
     private static final String MARKER_FILE = "install";
     private static final String OUTGOING = "outgoing";
@@ -41,11 +41,11 @@ public final class SnapshotInstaller {
 
     /**
      * @param directory a data directory that this process has locked
-     * @param names the top-level files and directories to replace. The snapshot must contain each
+     * @param names the top-level files and directories to replace. The checkpoint must contain each
      *     of them.
      * @param obsolete the files that describe only the old data and are deleted
      */
-    public SnapshotInstaller(Path directory, List<String> names, List<String> obsolete) {
+    public CheckpointInstaller(Path directory, List<String> names, List<String> obsolete) {
         this.directory = directory;
         this.names = names;
         this.obsolete = obsolete;

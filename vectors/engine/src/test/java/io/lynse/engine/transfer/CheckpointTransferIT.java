@@ -26,9 +26,9 @@ import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.EpochEnd;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.wire.v1.EntryType;
 
 import org.junit.jupiter.api.Test;
@@ -44,16 +44,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Replaces a node's data with a snapshot of another member, which keeps running during the
+ * Replaces a node's data with a checkpoint of another member, which keeps running during the
  * transfer.
  */
-class SnapshotTransferIT extends SnapshotTransferFixture {
+class CheckpointTransferIT extends CheckpointTransferFixture {
 
     private static final int GRAPH_ROWS = 2500;
 
     @Test
     void receiverHasSameRowsAndContinuesFromTheLog() {
-        SnapshotContents contents = SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointContents contents = CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(contents.applied()).isEqualTo(sourceNode.engine().appliedLsn());
         assertThat(contents.epochs())
                 .containsExactly(new EpochEnd(TestEngine.EPOCH, contents.applied()));
@@ -72,23 +72,24 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     }
 
     @Test
-    void snapshotIncludesHnswGraph() {
+    void checkpointIncludesHnswGraph() {
         sourceNode.add(graph, Ids.range(1000, GRAPH_ROWS), rows(GRAPH_ROWS));
         sourceNode.engine().flush();
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> sourceNode.engine().indexState(graph).linked() == GRAPH_ROWS + 300);
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.indexState(graph).linked()).isEqualTo(GRAPH_ROWS + 300);
         assertThat(receiver.indexStats(graph).builds().started()).as("graphs built here").isZero();
         assertSameContents();
     }
 
     @Test
-    void concurrentWritesOnSourceDoNotAffectSnapshot() {
+    void concurrentWritesOnSourceDoNotAffectCheckpoint() {
         sourceNode.engine().log().setCommitRule(new CommitRule.WhenDurable());
         Rows before = head(sourceNode.engine(), plain);
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver incoming = receiver.storage().checkpointReceiver()) {
             for (int round = 0; round < 10; round++) {
                 sourceNode.upsert(plain, Ids.range(0, 200), rows(200));
                 sourceNode.engine().checkpoint();
@@ -96,7 +97,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
             sourceNode.drop(float16);
             sourceNode.engine().checkpoint();
             incoming.begin(lease.manifest());
-            SnapshotTransfers.fetch(lease, incoming, 1_000);
+            CheckpointTransfers.fetch(lease, incoming, 1_000);
             incoming.verify(() -> false);
             receiver.storage().install(incoming);
             assertThat(sourceNode.engine().log().firstLsn())
@@ -113,7 +114,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     }
 
     @Test
-    void snapshotIncludesDeduplicationTable() {
+    void checkpointIncludesDeduplicationTable() {
         var entry =
                 sourceNode.entry(
                         plain,
@@ -123,7 +124,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
                                 Ids.of(77_777),
                                 FieldBlock.NONE));
         sourceNode.apply(EntryType.WRITE_ROWS, entry);
-        SnapshotContents contents = SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointContents contents = CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(contents.writes())
                 .containsEntry(WriteId.of(entry.getWriteId()), sourceNode.engine().appliedLsn());
         var repeat =
@@ -139,18 +140,18 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     }
 
     @Test
-    void rebuildMarkerSurvivesRestartUntilSnapshotIsInstalled() {
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+    void rebuildMarkerSurvivesRestartUntilCheckpointIsInstalled() {
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         var marker =
                 new RebuildMarker(
                         DataIntegrity.CORRUPT, "rows differ from those of two others,\nat LSN 7");
         receiver.storage().markForRebuild(marker);
         Engine reopened = reopenReceiver();
         assertThat(reopened.storage().rebuildMarker()).isEqualTo(marker);
-        assertThatThrownBy(() -> receiver.storage().leaseSnapshot(sourceNode.engine().nodeId()))
+        assertThatThrownBy(() -> receiver.storage().leaseCheckpoint(sourceNode.engine().nodeId()))
                 .hasMessageContaining("rows differ");
         assertSameContents();
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.storage().rebuildMarker()).isNull();
         assertThat(reopenReceiver().storage().rebuildMarker()).isNull();
     }
@@ -175,20 +176,20 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
 
     @Test
     void quarantinedNodeCanBeRebuilt() throws IOException {
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         receiver.close();
         flipBit(temporary.resolve("receiver/catalog"), 20);
         receiver =
                 TestEngine.open(EngineSettings.of(temporary.resolve("receiver")), SMALL_SEGMENTS);
         assertThat(receiver.quarantine()).contains("catalog");
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.quarantine()).isNull();
         assertSameContents();
     }
 
     @Test
     void readDuringInstallSucceedsOrIsUnavailable() throws Exception {
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
         var stop = new AtomicBoolean();
         var readersStarted = new CountDownLatch(3);
         try (var threads = Executors.newFixedThreadPool(3)) {
@@ -218,7 +219,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
                                 }));
             }
             for (int round = 0; round < 5; round++) {
-                SnapshotTransfers.replace(sourceNode.engine(), receiver);
+                CheckpointTransfers.replace(sourceNode.engine(), receiver);
             }
             // On a busy machine a reader may not have run yet.
             boolean _ = readersStarted.await(1, TimeUnit.MINUTES);

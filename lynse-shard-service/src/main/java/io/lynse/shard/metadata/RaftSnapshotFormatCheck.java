@@ -15,21 +15,21 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Finds a Raft snapshot of a newer release before Ratis opens, and possibly repairs, its files. */
-public final class SnapshotFormatCheck {
-    /** Ratis stores a snapshot as {@code GROUP/sm/snapshot.TERM_INDEX}. */
+public final class RaftSnapshotFormatCheck {
+    /** Ratis stores a Raft snapshot as {@code GROUP/sm/snapshot.TERM_INDEX}. */
     private static final int SNAPSHOT_DEPTH = 3;
 
-    private SnapshotFormatCheck() {}
+    private RaftSnapshotFormatCheck() {}
 
     /**
-     * Checks the snapshots in an owner's directory, which need not exist.
+     * Checks the Raft snapshots in an owner's directory, which need not exist.
      *
-     * @throws StorageOpenException if a snapshot has a format level that this build lacks
+     * @throws StorageOpenException if a Raft snapshot has a format level that this build lacks
      */
     public static void requireSupported(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) return;
         try (Stream<Path> files = Files.walk(directory, SNAPSHOT_DEPTH)) {
-            for (Path file : files.filter(SnapshotFormatCheck::isSnapshot).toList()) {
+            for (Path file : files.filter(RaftSnapshotFormatCheck::isRaftSnapshot).toList()) {
                 int level = formatLevel(file);
                 if (level > FormatLevel.CURRENT && !failsChecksum(file)) {
                     throw new StorageOpenException(
@@ -39,11 +39,11 @@ public final class SnapshotFormatCheck {
         }
     }
 
-    private static boolean isSnapshot(Path file) {
+    private static boolean isRaftSnapshot(Path file) {
         return String.valueOf(file.getFileName()).matches("snapshot\\.\\d+_\\d+");
     }
 
-    /** A corrupt snapshot says nothing about its release, and Ratis may never load it. */
+    /** A corrupt Raft snapshot says nothing about its release, and Ratis may never load it. */
     private static boolean failsChecksum(Path file) throws IOException {
         var stored = MD5FileUtil.readStoredMd5ForFile(file.toFile());
         return stored != null && !stored.equals(MD5FileUtil.computeMd5ForFile(file.toFile()));
@@ -53,7 +53,7 @@ public final class SnapshotFormatCheck {
         try {
             return OwnerSnapshot.parseFrom(Files.readAllBytes(file)).getImage().getFormatLevel();
         } catch (InvalidProtocolBufferException corrupt) {
-            return FormatLevel.VECTORS; // Loading the snapshot reports the corruption.
+            return FormatLevel.VECTORS; // Loading the Raft snapshot reports the corruption.
         }
     }
 }

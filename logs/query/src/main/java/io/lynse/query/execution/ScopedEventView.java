@@ -6,7 +6,7 @@ import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A view of a snapshot in which only some streams exist. */
-record ScopedSnapshot(EventSnapshot all, NamePatterns visible) implements EventSnapshot {
+/** A view in which only some streams exist. */
+record ScopedEventView(EventView all, NamePatterns visible) implements EventView {
     @Override
     public long lastSequence() {
         return all.lastSequence();
@@ -74,8 +74,8 @@ record ScopedSnapshot(EventSnapshot all, NamePatterns visible) implements EventS
     }
 
     @Override
-    public EventSnapshot without(Set<Long> blocks) {
-        return new ScopedSnapshot(all.without(blocks), visible);
+    public EventView without(Set<Long> blocks) {
+        return new ScopedEventView(all.without(blocks), visible);
     }
 
     @Override

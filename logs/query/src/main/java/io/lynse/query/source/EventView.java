@@ -13,12 +13,12 @@ import java.util.function.Predicate;
  * An immutable view of the events of one replica. Its files stay readable until it is closed.
  * Thread-safe.
  */
-public interface EventSnapshot extends AutoCloseable {
+public interface EventView extends AutoCloseable {
     /** Returns the sequence number of the last applied event, even if it has expired, or 0. */
     long lastSequence();
 
     /**
-     * Returns a value that differs between any two snapshots of this process that have different
+     * Returns a value that differs between any two views of this process that have different
      * events. It is a key for cached results.
      */
     long version();
@@ -77,12 +77,12 @@ public interface EventSnapshot extends AutoCloseable {
     }
 
     /**
-     * Returns a snapshot without some blocks. The caller must close it before this one, and must
-     * not cache its results.
+     * Returns a view without some blocks. The caller must close it before this one, and must not
+     * cache its results.
      *
      * @param blocks their first sequence numbers
      */
-    default EventSnapshot without(Set<Long> blocks) {
+    default EventView without(Set<Long> blocks) {
         throw new UnsupportedOperationException("this source cannot skip blocks");
     }
 

@@ -21,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-class SnapshotReceiverTest {
+class CheckpointReceiverTest {
 
     private static final DatasetFormat UNUSED_FORMAT =
             (DatasetFormat)
@@ -44,7 +44,7 @@ class SnapshotReceiverTest {
                                 new CheckpointFile("collections/1/unreadable", 100, 0, 0)));
         try (var directory = DataDirectory.open(path);
                 var receiver =
-                        new SnapshotReceiver(
+                        new CheckpointReceiver(
                                 directory,
                                 UNUSED_FORMAT,
                                 new DiskBudget(),

@@ -1,14 +1,14 @@
 package io.lynse.shard.transfer;
 
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 
-/** Provides snapshots from the object store. */
-public interface StoredSnapshots {
+/** Provides checkpoints from the object store. */
+public interface StoredCheckpoints {
     /**
      * The checkpoint to install.
      *
@@ -18,7 +18,7 @@ public interface StoredSnapshots {
     record RestoreRequest(String manifestKey, @Nullable String lossReportKey) {}
 
     /** The source of a node without an object store. */
-    StoredSnapshots NONE =
+    StoredCheckpoints NONE =
             (_, _, _) -> {
                 throw new IllegalStateException(
                         "this node has no object store; start it with the same storage settings as"
@@ -26,11 +26,11 @@ public interface StoredSnapshots {
             };
 
     /**
-     * Fetches and verifies the snapshot that a manifest describes. Blocks.
+     * Fetches and verifies the checkpoint that a manifest describes. Blocks.
      *
-     * @return the snapshot's contents, or null if {@code cancelled} returned true
+     * @return the checkpoint's contents, or null if {@code cancelled} returned true
      * @throws RuntimeException with a message for the operator
      */
-    @Nullable SnapshotContents stage(
-            RestoreRequest request, SnapshotReceiver receiver, BooleanSupplier cancelled);
+    @Nullable CheckpointContents stage(
+            RestoreRequest request, CheckpointReceiver receiver, BooleanSupplier cancelled);
 }

@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tests snapshot leases on a real engine with a fake clock. */
-class SnapshotLeasesIT {
+/** Tests checkpoint leases on a real engine with a fake clock. */
+class CheckpointLeasesIT {
 
     private static final CatchUpSettings SETTINGS =
             new CatchUpSettings(1 << 30, Duration.ofMinutes(2), 2);
@@ -28,12 +28,12 @@ class SnapshotLeasesIT {
 
     private final AtomicLong now = new AtomicLong();
     private FilledEngine filled;
-    private SnapshotLeases leases;
+    private CheckpointLeases leases;
 
     @BeforeEach
     void open() {
         filled = new FilledEngine(temporary);
-        leases = new SnapshotLeases(filled.engine.storage()::leaseSnapshot, SETTINGS, now::get);
+        leases = new CheckpointLeases(filled.engine.storage()::leaseCheckpoint, SETTINGS, now::get);
     }
 
     @AfterEach
@@ -44,12 +44,12 @@ class SnapshotLeasesIT {
 
     @Test
     void returningReceiverGetsItsExistingLease() {
-        SnapshotLeases.Lease first = leases.acquire(A, false);
+        CheckpointLeases.Lease first = leases.acquire(A, false);
         filled.write(0, 1);
         assertThat(leases.acquire(A, false)).isSameAs(first);
         assertThat(leases.acquire(B, false).checkpoint().lsn())
                 .isGreaterThan(first.checkpoint().lsn());
-        SnapshotLeases.Lease another = leases.acquire(A, true);
+        CheckpointLeases.Lease another = leases.acquire(A, true);
         assertThat(another.checkpoint().lsn()).isGreaterThan(first.checkpoint().lsn());
         assertThat(first.checkpoint().hasEnded()).isTrue();
         assertThatThrownBy(() -> leases.renew(first.id()))
@@ -60,8 +60,8 @@ class SnapshotLeasesIT {
 
     @Test
     void unusedLeaseExpires() {
-        SnapshotLeases.Lease busy = leases.acquire(A, false);
-        SnapshotLeases.Lease idle = leases.acquire(B, false);
+        CheckpointLeases.Lease busy = leases.acquire(A, false);
+        CheckpointLeases.Lease idle = leases.acquire(B, false);
         now.addAndGet(Duration.ofMinutes(1).toNanos());
         leases.renew(busy.id());
         now.addAndGet(Duration.ofMinutes(1).toNanos() + 1);
@@ -73,7 +73,7 @@ class SnapshotLeasesIT {
 
     @Test
     void rejectsReceiversBeyondTheLimit() {
-        SnapshotLeases.Lease lease = leases.acquire(A, false);
+        CheckpointLeases.Lease lease = leases.acquire(A, false);
         leases.acquire(B, false);
         assertThatThrownBy(() -> leases.acquire(new NodeId("c"), false))
                 .isInstanceOfSatisfying(
@@ -84,8 +84,8 @@ class SnapshotLeasesIT {
     }
 
     @Test
-    void revokedSnapshotIsReplaced() {
-        SnapshotLeases.Lease lease = leases.acquire(A, false);
+    void revokedCheckpointIsReplaced() {
+        CheckpointLeases.Lease lease = leases.acquire(A, false);
         lease.checkpoint().close();
         assertThat(leases.acquire(A, false)).isNotSameAs(lease);
         assertThat(leases.count()).isEqualTo(1);

@@ -38,10 +38,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Tests that a member is rebuilt from a snapshot automatically if it cannot catch up from the
+ * Tests that a member is rebuilt from a checkpoint automatically if it cannot catch up from the
  * primary's log, or if its data is corrupt.
  */
-class SnapshotRebuildIT {
+class CheckpointRebuildIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int BATCH_ROWS = 500;
@@ -150,7 +150,7 @@ class SnapshotRebuildIT {
     @Tag("timing") // must stop the replica before its fetch ends
     void interruptedFetchResumesAfterRestart() {
         primary.stop();
-        primary.snapshotSettings = CatchUpSettings.DEFAULT.withBytesPerSecond(4_000_000);
+        primary.catchUpSettings = CatchUpSettings.DEFAULT.withBytesPerSecond(4_000_000);
         primary.start();
         group.promote(primary);
         group.sendAssignment();
@@ -231,7 +231,7 @@ class SnapshotRebuildIT {
 
     /** The replica is lost permanently while the metadata still lists it as in sync. */
     @Test
-    void primaryWithCorruptCollectionServesSnapshotsOnceItIsDropped() throws IOException {
+    void primaryWithCorruptCollectionServesCheckpointsOnceItIsDropped() throws IOException {
         trimLogPastReplica(); // so that no replica can be restored from the log alone
         ReplicationIT.awaitAllInSync(group);
         primary.stop(); // first, so that it does not see the replica stop

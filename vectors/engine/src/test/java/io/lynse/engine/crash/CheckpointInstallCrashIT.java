@@ -6,7 +6,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.changes.LiveCopy;
-import io.lynse.engine.transfer.SnapshotTransfers;
+import io.lynse.engine.transfer.CheckpointTransfers;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.collection.CollectionId;
@@ -14,8 +14,8 @@ import io.lynse.model.filter.RowSelection;
 import io.lynse.model.row.Ids;
 import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
 import io.lynse.testkit.disk.InterceptingFileSystem;
@@ -37,11 +37,11 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Simulates a power failure before each disk operation while a snapshot is fetched and installed.
+ * Simulates a power failure before each disk operation while a checkpoint is fetched and installed.
  * Afterwards, the node must have either all of its old data, still marked for rebuild, or all of
  * the new data. A failure message names the operation before which the power failed.
  */
-class SnapshotInstallCrashIT {
+class CheckpointInstallCrashIT {
 
     private static final float[][] OLD = {{1, 0}, {2, 0}};
     private static final float[][] NEW = {{7, 1}, {8, 1}, {9, 1}};
@@ -126,10 +126,10 @@ class SnapshotInstallCrashIT {
     }
 
     private void replace(Engine engine, Runnable verified) {
-        try (SnapshotLease lease = source.engine().storage().leaseSnapshot(engine.nodeId());
-                SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
+        try (CheckpointLease lease = source.engine().storage().leaseCheckpoint(engine.nodeId());
+                CheckpointReceiver receiver = engine.storage().checkpointReceiver()) {
             receiver.begin(lease.manifest());
-            SnapshotTransfers.fetch(lease, receiver, 1 << 16);
+            CheckpointTransfers.fetch(lease, receiver, 1 << 16);
             receiver.verify(() -> false);
             verified.run();
             engine.storage().install(receiver);

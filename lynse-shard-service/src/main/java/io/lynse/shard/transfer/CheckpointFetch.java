@@ -3,11 +3,11 @@ package io.lynse.shard.transfer;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.net.ExponentialBackoff;
-import io.lynse.storage.transfer.CorruptSnapshotException;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointReceiver;
+import io.lynse.storage.transfer.CorruptCheckpointException;
 import io.lynse.storage.transfer.IncomingFiles.AppendResult;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,59 +18,59 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fetches and verifies another member's snapshot, until it succeeds or is cancelled. After a
+ * Fetches and verifies another member's checkpoint, until it succeeds or is cancelled. After a
  * failure it resumes where it stopped, with exponential backoff while there is no progress. Corrupt
- * files are fetched again, and an expired lease is replaced by one on a newer snapshot. To switch
+ * files are fetched again, and an expired lease is replaced by one on a newer checkpoint. To switch
  * sources, cancel this fetch and start a new one; staged data is reused.
  */
-public final class SnapshotFetch {
+public final class CheckpointFetch {
 
     /** The maximum number of bytes requested in one call, under one deadline. */
     public static final long BYTES_PER_CALL_MAX = 64L << 20;
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotFetch.class);
+    private static final Logger log = LoggerFactory.getLogger(CheckpointFetch.class);
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(500), Duration.ofSeconds(15));
 
-    private final SnapshotReceiver receiver;
-    private final RemoteSnapshotSource source;
+    private final CheckpointReceiver receiver;
+    private final RemoteCheckpointSource source;
     private volatile boolean cancelled;
     private volatile boolean verifying;
     private volatile String lastError = "";
     // The lease whose manifest the staged data was checked against.
-    private RemoteSnapshotSource.@Nullable Lease stagedLease;
+    private RemoteCheckpointSource.@Nullable Lease stagedLease;
     private boolean begun;
     private volatile @Nullable String leaseId;
 
     /** Aborts a running call. */
     private static final class Cancelled extends RuntimeException {}
 
-    SnapshotFetch(SnapshotReceiver receiver, RemoteSnapshotSource source) {
+    CheckpointFetch(CheckpointReceiver receiver, RemoteCheckpointSource source) {
         this.receiver = receiver;
         this.source = source;
     }
 
     /**
-     * Runs the fetch until the snapshot is staged and verified.
+     * Runs the fetch until the checkpoint is staged and verified.
      *
-     * @return the snapshot's contents, or null if the fetch was cancelled
+     * @return the checkpoint's contents, or null if the fetch was cancelled
      */
-    @Nullable SnapshotContents run() throws InterruptedException {
+    @Nullable CheckpointContents run() throws InterruptedException {
         boolean forceNew = false;
         Duration backoff = BACKOFF.min();
         long previousBytes = 0;
         while (!cancelled) {
             try {
-                SnapshotContents contents = attempt(forceNew);
+                CheckpointContents contents = attempt(forceNew);
                 forceNew = false;
                 if (contents != null) return contents;
                 continue; // cancelled
-            } catch (CorruptSnapshotException corrupt) {
+            } catch (CorruptCheckpointException corrupt) {
                 forceNew = true;
                 stagedLease = null;
                 lastError = String.valueOf(corrupt.getMessage());
             } catch (LynseException rejected) {
-                // The lease is gone. A newer snapshot shares most of its files.
+                // The lease is gone. A newer checkpoint shares most of its files.
                 if (rejected.error() instanceof LynseError.NotFound) leaseId = null;
                 lastError = String.valueOf(rejected.getMessage());
             } catch (Cancelled stopped) {
@@ -97,8 +97,8 @@ public final class SnapshotFetch {
         return null;
     }
 
-    private @Nullable SnapshotContents attempt(boolean forceNew) {
-        RemoteSnapshotSource.Lease lease = source.acquireLease(forceNew);
+    private @Nullable CheckpointContents attempt(boolean forceNew) {
+        RemoteCheckpointSource.Lease lease = source.acquireLease(forceNew);
         leaseId = lease.id();
         // Reads all staged data.
         if (stagedLease == null || !stagedLease.id().equals(lease.id())) {

@@ -3,22 +3,22 @@ package io.lynse.engine.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.Engine;
+import io.lynse.storage.transfer.CheckpointContents;
+import io.lynse.storage.transfer.CheckpointLease;
+import io.lynse.storage.transfer.CheckpointReceiver;
 import io.lynse.storage.transfer.IncomingFiles.AppendResult;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotContents;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
 
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
-/** Transfers a snapshot between two engines in one process, chunk by chunk. */
-public final class SnapshotTransfers {
+/** Transfers a checkpoint between two engines in one process, chunk by chunk. */
+public final class CheckpointTransfers {
 
-    private SnapshotTransfers() {}
+    private CheckpointTransfers() {}
 
     /** Fetches the missing ranges and returns the number of bytes transferred. */
-    public static long fetch(SnapshotLease from, SnapshotReceiver to, int chunkBytes) {
+    public static long fetch(CheckpointLease from, CheckpointReceiver to, int chunkBytes) {
         long transferred = 0;
         ByteBuffer chunk = ByteBuffer.allocate(chunkBytes);
         for (MissingRange missing : to.missing()) {
@@ -34,13 +34,13 @@ public final class SnapshotTransfers {
         return transferred;
     }
 
-    /** Replaces the data of the receiver with a snapshot of the source. */
-    public static SnapshotContents replace(Engine source, Engine receiver) {
-        try (SnapshotLease lease = source.storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
+    /** Replaces the data of the receiver with a checkpoint of the source. */
+    public static CheckpointContents replace(Engine source, Engine receiver) {
+        try (CheckpointLease lease = source.storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver incoming = receiver.storage().checkpointReceiver()) {
             incoming.begin(lease.manifest());
             fetch(lease, incoming, 100_000);
-            SnapshotContents contents = Objects.requireNonNull(incoming.verify(() -> false));
+            CheckpointContents contents = Objects.requireNonNull(incoming.verify(() -> false));
             receiver.storage().install(incoming);
             return contents;
         }

@@ -31,12 +31,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Makes a staged snapshot consistent without the files that its source has lost. */
-public final class SnapshotSalvage {
+/** Makes a staged checkpoint consistent without the files that its source has lost. */
+public final class CheckpointSalvage {
     private final Path files;
     private final DatasetFormat format;
 
-    SnapshotSalvage(Path files, DatasetFormat format) {
+    CheckpointSalvage(Path files, DatasetFormat format) {
         this.files = files;
         this.format = format;
     }
@@ -48,7 +48,7 @@ public final class SnapshotSalvage {
 
     /**
      * Rewrites the catalog and the log. The log then starts as late as possible, so that an empty
-     * replica receives a snapshot, instead of replaying the entries of the lost data.
+     * replica receives a checkpoint, instead of replaying the entries of the lost data.
      *
      * @param emptied the collections whose files were not staged. They keep their settings.
      * @param truncated the collections that keep their files, but must not replay the log

@@ -3,7 +3,7 @@ package io.lynse.shard.transfer;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.NodeId;
-import io.lynse.storage.transfer.SnapshotLease;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.task.PeriodicTask;
 
 import org.slf4j.Logger;
@@ -18,32 +18,32 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The snapshot leases that this node holds for other members, one per receiver. A receiver that
+ * The checkpoint leases that this node holds for other members, one per receiver. A receiver that
  * asks again gets its existing lease, so that it can resume. A lease that is unused for too long
  * expires. This class is thread-safe.
  */
-public final class SnapshotLeases implements AutoCloseable {
+public final class CheckpointLeases implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotLeases.class);
+    private static final Logger log = LoggerFactory.getLogger(CheckpointLeases.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
     private static final int EXPIRY_CHECKS_PER_TIMEOUT = 8;
 
-    private final Function<NodeId, SnapshotLease> createSnapshot;
+    private final Function<NodeId, CheckpointLease> createCheckpoint;
     private final CatchUpSettings settings;
     private final LongSupplier clock;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
-    // One snapshot is created at a time.
+    // One checkpoint is created at a time.
     private final ReentrantLock creationLock = new ReentrantLock();
     private final PeriodicTask expiry;
 
-    /** A snapshot that is leased to one receiver. */
+    /** A checkpoint that is leased to one receiver. */
     public static final class Lease {
         private final String id = UUID.randomUUID().toString();
         private final NodeId receiver;
-        private final SnapshotLease checkpoint;
+        private final CheckpointLease checkpoint;
         private volatile long usedAtNanos;
 
-        private Lease(NodeId receiver, SnapshotLease checkpoint) {
+        private Lease(NodeId receiver, CheckpointLease checkpoint) {
             this.receiver = receiver;
             this.checkpoint = checkpoint;
         }
@@ -52,7 +52,7 @@ public final class SnapshotLeases implements AutoCloseable {
             return id;
         }
 
-        public SnapshotLease checkpoint() {
+        public CheckpointLease checkpoint() {
             return checkpoint;
         }
     }
@@ -60,15 +60,15 @@ public final class SnapshotLeases implements AutoCloseable {
     /**
      * Creates the registry and starts its expiry thread.
      *
-     * @param createSnapshot creates a snapshot for a receiver, see {@link
-     *     io.lynse.storage.LocalReplica#leaseSnapshot}
+     * @param createCheckpoint creates a checkpoint for a receiver, see {@link
+     *     io.lynse.storage.LocalReplica#leaseCheckpoint}
      * @param clock a monotonic clock
      */
-    public SnapshotLeases(
-            Function<NodeId, SnapshotLease> createSnapshot,
+    public CheckpointLeases(
+            Function<NodeId, CheckpointLease> createCheckpoint,
             CatchUpSettings settings,
             LongSupplier clock) {
-        this.createSnapshot = createSnapshot;
+        this.createCheckpoint = createCheckpoint;
         this.settings = settings;
         this.clock = clock;
         expiry =
@@ -81,10 +81,10 @@ public final class SnapshotLeases implements AutoCloseable {
 
     /**
      * Returns the receiver's lease. If the receiver has no valid lease or requests a new one, this
-     * method blocks while it creates a snapshot.
+     * method blocks while it creates a checkpoint.
      *
      * @throws LynseException Overloaded if there are too many leases; otherwise as {@link
-     *     io.lynse.storage.LocalReplica#leaseSnapshot}
+     *     io.lynse.storage.LocalReplica#leaseCheckpoint}
      */
     public Lease acquire(NodeId receiver, boolean forceNew) {
         creationLock.lock();
@@ -106,7 +106,7 @@ public final class SnapshotLeases implements AutoCloseable {
                                         + " other nodes",
                                 RETRY_AFTER));
             }
-            var created = new Lease(receiver, createSnapshot.apply(receiver));
+            var created = new Lease(receiver, createCheckpoint.apply(receiver));
             leases.put(created.id, touch(created));
             log.atInfo()
                     .addKeyValue("receiver", receiver)

@@ -34,26 +34,26 @@ import java.util.zip.CRC32;
  * it are retained until the lease is closed, reaches its maximum age, or is revoked to free disk
  * space. Thread-safe.
  *
- * <p>The snapshot consists of a catalog that is generated in memory, the files of each collection's
+ * <p>The transfer consists of a catalog that is generated in memory, the files of each collection's
  * commit, and the log segment prefixes with the entries that the catalog includes but some
  * collection's files do not. The first segment can also contain older entries, up to its own size.
  */
-public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
+public final class CheckpointLease implements Checkpoints.Lease, AutoCloseable {
 
     private static final int CHECKSUM_BUFFER_BYTES = 1 << 18;
 
     private final Path directory;
     private final RetainedCheckpoint retained;
     private final byte[] catalog;
-    private final Consumer<SnapshotLease> onEnd;
+    private final Consumer<CheckpointLease> onEnd;
     private @Nullable CheckpointManifest manifest;
     private volatile @Nullable String endReason;
 
     /**
      * @param onEnd called when the lease ends
      */
-    SnapshotLease(
-            DataDirectory directory, RetainedCheckpoint retained, Consumer<SnapshotLease> onEnd) {
+    CheckpointLease(
+            DataDirectory directory, RetainedCheckpoint retained, Consumer<CheckpointLease> onEnd) {
         this.directory = directory.path();
         this.retained = retained;
         this.onEnd = onEnd;
@@ -100,7 +100,7 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
         return built;
     }
 
-    /** Returns the last entry that the snapshot includes. */
+    /** Returns the last entry that the checkpoint includes. */
     public Lsn lsn() {
         return retained.lsn();
     }

@@ -13,12 +13,12 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.model.row.Ids;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.log.RetentionLimits;
+import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.storage.transfer.CheckpointManifest;
-import io.lynse.storage.transfer.CorruptSnapshotException;
+import io.lynse.storage.transfer.CheckpointReceiver;
+import io.lynse.storage.transfer.CorruptCheckpointException;
 import io.lynse.storage.transfer.IncomingFiles.AppendResult;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
-import io.lynse.storage.transfer.SnapshotLease;
-import io.lynse.storage.transfer.SnapshotReceiver;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,16 +32,17 @@ import java.time.Instant;
 import java.util.Comparator;
 
 /**
- * Tests snapshot transfers that are interrupted, corrupted in transit or rejected by the source. A
- * partial snapshot must never be installed.
+ * Tests checkpoint transfers that are interrupted, corrupted in transit or rejected by the source.
+ * A partial checkpoint must never be installed.
  */
-class SnapshotTransferFailureIT extends SnapshotTransferFixture {
+class CheckpointTransferFailureIT extends CheckpointTransferFixture {
 
     @Test
     void resumedTransferSkipsReceivedBytes() {
         long half;
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             transfer.begin(lease.manifest());
             MissingRange vectors =
                     transfer.missing().stream()
@@ -68,12 +69,13 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
         reopenReceiver();
         // Causes a new checkpoint, which shares most files with the first.
         sourceNode.upsert(graph, Ids.of(1), rows(1));
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             transfer.begin(lease.manifest());
             long receivedBytes = transfer.bytesDone();
             assertThat(receivedBytes).isGreaterThan(half);
-            assertThat(SnapshotTransfers.fetch(lease, transfer, 100_000))
+            assertThat(CheckpointTransfers.fetch(lease, transfer, 100_000))
                     .isEqualTo(lease.manifest().bytes() - receivedBytes);
             transfer.verify(() -> false);
             receiver.storage().install(transfer);
@@ -83,8 +85,9 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void corruptChunkIsDetectedAndFetchedAgain() {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             transfer.begin(lease.manifest());
             for (MissingRange each : transfer.missing()) {
                 ByteBuffer content = ByteBuffer.allocate((int) each.bytes());
@@ -96,7 +99,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                         .isEqualTo(AppendResult.CORRUPT);
             }
             assertThat(transfer.bytesDone()).isZero();
-            SnapshotTransfers.fetch(lease, transfer, 100_000);
+            CheckpointTransfers.fetch(lease, transfer, 100_000);
             transfer.verify(() -> false);
             receiver.storage().install(transfer);
         }
@@ -106,10 +109,11 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     @Test
     void corruptStagedFileIsFetchedAgain() throws IOException {
         CheckpointFile corrupt;
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             transfer.begin(lease.manifest());
-            SnapshotTransfers.fetch(lease, transfer, 100_000);
+            CheckpointTransfers.fetch(lease, transfer, 100_000);
             corrupt =
                     lease.manifest().files().stream()
                             .max(Comparator.comparingLong(CheckpointFile::bytes))
@@ -126,8 +130,9 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void detectsCorruptFileOnSource() throws IOException {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             CheckpointFile vectors =
                     lease.manifest().files().stream()
                             .filter(file -> file.path().endsWith(".vec"))
@@ -145,15 +150,16 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     /** Every checksum is valid, but the files do not match the manifest's LSN. */
     @Test
     void rejectsFilesFromAnotherCheckpoint() {
-        try (SnapshotLease old = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId())) {
+        try (CheckpointLease old =
+                sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId())) {
             sourceNode.upsert(plain, Ids.of(1), rows(1));
-            try (SnapshotLease lease =
-                            sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                    SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+            try (CheckpointLease lease =
+                            sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                    CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
                 transfer.begin(new CheckpointManifest(lease.lsn(), old.manifest().files()));
-                SnapshotTransfers.fetch(old, transfer, 100_000);
+                CheckpointTransfers.fetch(old, transfer, 100_000);
                 assertThatThrownBy(() -> transfer.verify(() -> false))
-                        .isInstanceOf(CorruptSnapshotException.class)
+                        .isInstanceOf(CorruptCheckpointException.class)
                         .hasMessageContaining("LSN " + old.lsn());
                 assertThatThrownBy(() -> receiver.storage().install(transfer))
                         .isInstanceOf(IllegalStateException.class);
@@ -163,16 +169,17 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void cancelledTransferKeepsExistingData() {
-        SnapshotTransfers.replace(sourceNode.engine(), receiver);
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
-            assertThatThrownBy(receiver.storage()::snapshotReceiver)
+        CheckpointTransfers.replace(sourceNode.engine(), receiver);
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
+            assertThatThrownBy(receiver.storage()::checkpointReceiver)
                     .as("only one transfer at a time per directory")
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             e -> assertThat(e.error()).isInstanceOf(LynseError.Conflict.class));
             transfer.begin(lease.manifest());
-            SnapshotTransfers.fetch(lease, transfer, 100_000);
+            CheckpointTransfers.fetch(lease, transfer, 100_000);
             assertThat(transfer.verify(() -> true)).isNull();
             transfer.discard();
         }
@@ -189,7 +196,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                         .checkpointInterval(Duration.ofMillis(20))
                         .build();
         sourceNode = new TestEngine(settings, SMALL_SEGMENTS, FlushObserver.NONE);
-        SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+        CheckpointLease lease = sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
         sourceNode.upsert(plain, Ids.of(1), rows(1));
         await().until(lease::hasEnded);
         assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(10)))
@@ -200,7 +207,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     }
 
     @Test
-    void nodeWithCorruptCollectionServesNoSnapshot() throws IOException {
+    void nodeWithCorruptCollectionServesNoCheckpoint() throws IOException {
         sourceNode.engine().checkpoint();
         sourceNode.close();
         try (var files =
@@ -214,7 +221,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                         EngineSettings.of(temporary.resolve("source")),
                         SMALL_SEGMENTS,
                         FlushObserver.NONE);
-        assertThatThrownBy(() -> sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()))
+        assertThatThrownBy(() -> sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
@@ -222,8 +229,8 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void rejectsOutOfRangeReads() {
-        try (SnapshotLease lease =
-                sourceNode.engine().storage().leaseSnapshot(new NodeId("other"))) {
+        try (CheckpointLease lease =
+                sourceNode.engine().storage().leaseCheckpoint(new NodeId("other"))) {
             int files = lease.manifest().files().size();
             for (int file : new int[] {-1, files}) {
                 assertThatThrownBy(() -> lease.read(file, 0, ByteBuffer.allocate(1)))
@@ -244,10 +251,11 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void abandonedTransferIsDeletedAtStartup() throws IOException {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
-                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (CheckpointLease lease =
+                        sourceNode.engine().storage().leaseCheckpoint(receiver.nodeId());
+                CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             transfer.begin(lease.manifest());
-            SnapshotTransfers.fetch(lease, transfer, 100_000);
+            CheckpointTransfers.fetch(lease, transfer, 100_000);
         }
         Path incoming = temporary.resolve("receiver/incoming");
         reopenReceiver();

@@ -16,8 +16,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An immutable snapshot of a {@link Memtable}. Thread-safe while its view is retained. */
-public final class MemtableSnapshot {
+/** An immutable state of a {@link Memtable}. Thread-safe while its view is retained. */
+public final class MemtableState {
 
     public static final int ABSENT = SlotMap.ABSENT;
 
@@ -33,7 +33,7 @@ public final class MemtableSnapshot {
     private final int versionCount;
     private final int vectorCount;
 
-    MemtableSnapshot(
+    MemtableState(
             Memtable table,
             SlotMap.Reader map,
             Memtable.Slots slots,
@@ -103,9 +103,9 @@ public final class MemtableSnapshot {
         return slots.places()[slot];
     }
 
-    /** Returns the slot's current version in this snapshot. */
+    /** Returns the slot's current version in this state. */
     public int currentVersion(int slot) {
-        // The latest version is usually in the snapshot. If not, follow the chain from the oldest
+        // The latest version is usually in the state. If not, follow the chain from the oldest
         // version.
         int latest = slots.latest()[slot];
         if (latest < versionCount) return latest;

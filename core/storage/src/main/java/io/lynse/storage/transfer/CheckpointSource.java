@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Takes checkpoints of one store and leases them to the replicas that copy them. Thread-safe. */
-public final class SnapshotSource {
+public final class CheckpointSource {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
@@ -26,7 +26,7 @@ public final class SnapshotSource {
     private final DatasetFiles files;
     private final WriteAheadLog wal;
 
-    public SnapshotSource(
+    public CheckpointSource(
             DataDirectory directory,
             Checkpoints checkpoints,
             DatasetFiles files,
@@ -38,17 +38,17 @@ public final class SnapshotSource {
     }
 
     /**
-     * Takes a checkpoint and leases it to another node as a snapshot.
+     * Takes a checkpoint and leases it to another node.
      *
      * @param owner a human-readable name of the receiving node
      * @throws LynseException Unavailable if the disk is full, or if a collection is unavailable and
-     *     the snapshot would be incomplete
+     *     the checkpoint would be incomplete
      */
-    public SnapshotLease lease(String owner) {
+    public CheckpointLease lease(String owner) {
         if (checkpoints.isDiskExhausted()) throw unavailable("the disk is full");
-        var taken = new AtomicReference<@Nullable SnapshotLease>();
+        var taken = new AtomicReference<@Nullable CheckpointLease>();
         checkpoints.takeAndPin(image -> pin(owner, image, taken));
-        SnapshotLease checkpoint = Objects.requireNonNull(taken.get());
+        CheckpointLease checkpoint = Objects.requireNonNull(taken.get());
         try {
             checkpoint.buildManifest(wal);
             return checkpoint;
@@ -59,12 +59,12 @@ public final class SnapshotSource {
     }
 
     private boolean pin(
-            String owner, Applier.Image image, AtomicReference<@Nullable SnapshotLease> taken) {
+            String owner, Applier.Image image, AtomicReference<@Nullable CheckpointLease> taken) {
         RetainedCheckpoint retained =
                 RetainedCheckpoint.retain(
                         image, files, wal, owner, "snapshot transfer", () -> expire(taken.get()));
         if (retained == null) return false;
-        var checkpoint = new SnapshotLease(directory, retained, checkpoints::removeLease);
+        var checkpoint = new CheckpointLease(directory, retained, checkpoints::removeLease);
         taken.set(checkpoint);
         checkpoints.addLease(checkpoint);
         for (StoredCollection collection : image.state().catalog().storedCollections()) {
@@ -76,7 +76,7 @@ public final class SnapshotSource {
         return true;
     }
 
-    private static void expire(@Nullable SnapshotLease checkpoint) {
+    private static void expire(@Nullable CheckpointLease checkpoint) {
         if (checkpoint != null) checkpoint.expire();
     }
 

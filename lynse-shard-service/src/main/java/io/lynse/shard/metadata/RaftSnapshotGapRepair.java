@@ -17,18 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Deletes a Raft log that ends before the latest snapshot. Such a log remains if the process dies
- * after installing the leader's snapshot, but before the log continues past it. All its entries are
- * in the snapshot or were superseded.
+ * Deletes a Raft log that ends before the latest Raft snapshot. Such a log remains if the process
+ * dies after installing the leader's Raft snapshot, but before the log continues past it. All its
+ * entries are in the Raft snapshot or were superseded.
  *
  * <p>At startup, Ratis 3.3.0 drops the closed segments of such a log but keeps the open one. The
  * gap then prevents any append, and the owner silently stops following the leader.
  */
-final class SnapshotGapRepair {
+final class RaftSnapshotGapRepair {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotGapRepair.class);
+    private static final Logger log = LoggerFactory.getLogger(RaftSnapshotGapRepair.class);
 
-    private SnapshotGapRepair() {}
+    private RaftSnapshotGapRepair() {}
 
     /**
      * Deletes such a log in every group of the directory. Must be called before Raft starts.
@@ -37,14 +37,16 @@ final class SnapshotGapRepair {
      */
     static void repair(Path directory, SizeInBytes entryMax) throws IOException {
         for (Path group : files(directory)) {
-            long snapshot = newestValidSnapshotIndex(files(group.resolve("sm")));
+            long raftSnapshot = newestValidRaftSnapshotIndex(files(group.resolve("sm")));
             List<LogSegmentPath> segments = segments(group.resolve("current"));
-            if (segments.isEmpty() || snapshot < 0 || lastIndex(segments, entryMax) >= snapshot) {
+            if (segments.isEmpty()
+                    || raftSnapshot < 0
+                    || lastIndex(segments, entryMax) >= raftSnapshot) {
                 continue;
             }
             log.atWarn()
                     .addKeyValue("group", group.getFileName())
-                    .addKeyValue("snapshot", snapshot)
+                    .addKeyValue("snapshot", raftSnapshot)
                     .log(
                             "metadata log ends before the local snapshot; deleting it and"
                                     + " continuing from the snapshot");
@@ -53,9 +55,10 @@ final class SnapshotGapRepair {
     }
 
     /**
-     * Returns the last index of the newest snapshot with a valid checksum, or -1 if there is none.
+     * Returns the last index of the newest Raft snapshot with a valid checksum, or -1 if there is
+     * none.
      */
-    private static long newestValidSnapshotIndex(List<Path> files) throws IOException {
+    private static long newestValidRaftSnapshotIndex(List<Path> files) throws IOException {
         long newest = -1;
         for (Path path : files) {
             File file = path.toFile();

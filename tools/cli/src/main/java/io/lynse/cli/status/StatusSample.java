@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param reshardings the running reshardings, with their progress if the leader has responded
  * @param indexBuilds the entries of {@code /api/v1/collections} whose index is being built
  */
-record StatusSnapshot(
+record StatusSample(
         JsonNode info,
         JsonNode status,
         JsonNode health,
@@ -38,7 +38,7 @@ record StatusSnapshot(
         JsonNode reshardings,
         List<JsonNode> indexBuilds) {
 
-    static StatusSnapshot fetch(LynseClient client) {
+    static StatusSample fetch(LynseClient client) {
         JsonNode missing = MissingNode.getInstance();
         JsonNode info =
                 client.getIfPresent("/cluster_info?tables=false&collections=false").path("params");
@@ -55,7 +55,7 @@ record StatusSnapshot(
                 info.isObject() && !status.has("moves")
                         ? client.getIfPresent("/coordinator_status").path("params")
                         : missing;
-        return new StatusSnapshot(
+        return new StatusSample(
                 info,
                 status,
                 health,
@@ -96,7 +96,7 @@ record StatusSnapshot(
 
     /** Describes each index build in one line. The caller escapes the text. */
     List<String> indexBuildLines() {
-        return indexBuilds.stream().map(StatusSnapshot::indexBuildLine).toList();
+        return indexBuilds.stream().map(StatusSample::indexBuildLine).toList();
     }
 
     private static String indexBuildLine(JsonNode collection) {
@@ -145,7 +145,7 @@ record StatusSnapshot(
                 groups().stream().anyMatch(group -> group.level() != HealthLevel.HEALTHY)
                         || status.path("nodes")
                                 .valueStream()
-                                .anyMatch(StatusSnapshot::isDownWithMembers);
+                                .anyMatch(StatusSample::isDownWithMembers);
         return showsFault ? HealthLevel.DEGRADED : HealthLevel.HEALTHY;
     }
 

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param nodes the condition of every node of the cluster, by name or URI
  * @param groupsWithoutPrimary the reason for each group that has no working primary, by name
  */
-record HealthSnapshot(
+record HealthSample(
         Map<String, NodeCondition> nodes,
         Map<String, String> groupsWithoutPrimary,
         boolean hasQuorum) {
@@ -33,7 +33,7 @@ record HealthSnapshot(
         UNCERTAIN
     }
 
-    HealthSnapshot {
+    HealthSample {
         nodes = Collections.unmodifiableMap(new TreeMap<>(nodes));
         groupsWithoutPrimary = Collections.unmodifiableMap(new TreeMap<>(groupsWithoutPrimary));
     }
@@ -43,7 +43,7 @@ record HealthSnapshot(
      *
      * @param hosts null unless the cluster consists of equal nodes
      */
-    static HealthSnapshot of(
+    static HealthSample of(
             ClusterImage image,
             ClusterHealth health,
             @Nullable PlacementView hosts,
@@ -59,7 +59,7 @@ record HealthSnapshot(
                 nodes.put(
                         member.uri(),
                         health.node(member.uri())
-                                .map(HealthSnapshot::memberCondition)
+                                .map(HealthSample::memberCondition)
                                 .orElse(NodeCondition.UNCERTAIN));
             }
         }
@@ -67,7 +67,7 @@ record HealthSnapshot(
             hosts.hosts()
                     .forEach(host -> nodes.put(host.name(), hostCondition(hosts.livenessOf(host))));
         }
-        return new HealthSnapshot(nodes, groups, hasQuorum);
+        return new HealthSample(nodes, groups, hasQuorum);
     }
 
     private static NodeCondition hostCondition(HostLiveness liveness) {

@@ -40,13 +40,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Receives another member's snapshot into a data directory while its replica keeps running. The
+ * Receives another member's checkpoint into a data directory while its replica keeps running. The
  * caller passes the source's manifest to {@link #begin}, appends the {@link #missing} ranges, calls
  * {@link #verify}, and then {@linkplain io.lynse.storage.LocalReplica#install installs} the
- * snapshot. A directory has at most one receiver at a time. Not thread-safe, except for the
+ * checkpoint. A directory has at most one receiver at a time. Not thread-safe, except for the
  * progress counters and for appends to different files.
  */
-public final class SnapshotReceiver implements AutoCloseable {
+public final class CheckpointReceiver implements AutoCloseable {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
 
@@ -57,14 +57,14 @@ public final class SnapshotReceiver implements AutoCloseable {
     private final Watermarks watermarks;
     private final Runnable onClose;
     private volatile @Nullable IncomingFiles files;
-    private @Nullable SnapshotContents verified;
+    private @Nullable CheckpointContents verified;
     private boolean finished;
 
     /**
      * @param budget holds this receiver's reservation until it is closed
      * @param onClose called when this receiver is closed
      */
-    public SnapshotReceiver(
+    public CheckpointReceiver(
             DataDirectory directory,
             DatasetFormat format,
             DiskBudget budget,
@@ -79,9 +79,9 @@ public final class SnapshotReceiver implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** See {@link SnapshotInstaller}. */
-    public static SnapshotInstaller installer(DataDirectory directory) {
-        return new SnapshotInstaller(
+    /** See {@link CheckpointInstaller}. */
+    public static CheckpointInstaller installer(DataDirectory directory) {
+        return new CheckpointInstaller(
                 directory.path(),
                 List.of(
                         CommitTracker.FILE_NAME,
@@ -136,7 +136,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         return current == null ? 0 : current.bytesDone();
     }
 
-    /** Returns the size of the snapshot, or 0 before the manifest has arrived. */
+    /** Returns the size of the checkpoint, or 0 before the manifest has arrived. */
     public long bytesTotal() {
         IncomingFiles current = files;
         return current == null ? 0 : current.bytesTotal();
@@ -148,10 +148,10 @@ public final class SnapshotReceiver implements AutoCloseable {
      *
      * @throws IllegalStateException if a file is incomplete
      */
-    public SnapshotSalvage salvage() {
+    public CheckpointSalvage salvage() {
         IncomingFiles staged = requireStarted();
         staged.sync();
-        return new SnapshotSalvage(staged.files(), format);
+        return new CheckpointSalvage(staged.files(), format);
     }
 
     /**
@@ -159,16 +159,16 @@ public final class SnapshotReceiver implements AutoCloseable {
      * take a long time.
      *
      * @param cancelled cancels the verification when it returns true
-     * @return the snapshot's contents, or null if the verification was cancelled
-     * @throws CorruptSnapshotException if an engine could not open all of the data. The staged
+     * @return the checkpoint's contents, or null if the verification was cancelled
+     * @throws CorruptCheckpointException if an engine could not open all of the data. The staged
      *     files must then be discarded.
      * @throws IllegalStateException if a file is incomplete
      */
-    public @Nullable SnapshotContents verify(BooleanSupplier cancelled) {
+    public @Nullable CheckpointContents verify(BooleanSupplier cancelled) {
         IncomingFiles staged = requireStarted();
         staged.sync();
         try {
-            SnapshotContents contents = contents(staged, cancelled);
+            CheckpointContents contents = contents(staged, cancelled);
             if (contents == null) return null;
             CommitLsnFile.create(
                             staged.files().resolve(CommitTracker.FILE_NAME), contents.applied())
@@ -179,17 +179,17 @@ public final class SnapshotReceiver implements AutoCloseable {
         } catch (LogCorruptedException
                 | CorruptReplicaException
                 | StorageOpenException corruption) {
-            throw new CorruptSnapshotException(
+            throw new CorruptCheckpointException(
                     "the fetched snapshot is corrupt: " + corruption.getMessage(), corruption);
         }
     }
 
-    private @Nullable SnapshotContents contents(IncomingFiles staged, BooleanSupplier cancelled) {
+    private @Nullable CheckpointContents contents(IncomingFiles staged, BooleanSupplier cancelled) {
         CatalogFile.Content catalog =
                 new CatalogFile(staged.files().resolve(CheckpointFile.CATALOG), format).read();
         AppliedState state = catalog.state();
         if (!state.lsn().equals(staged.manifest().lsn())) {
-            throw new CorruptSnapshotException(
+            throw new CorruptCheckpointException(
                     "the fetched catalog is at LSN "
                             + state.lsn()
                             + ", but the snapshot manifest is at LSN "
@@ -198,7 +198,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         }
         Path log = staged.files().resolve(DirectoryLayout.LOG);
         WriteAheadLog.completeCopy(log);
-        SnapshotContents contents;
+        CheckpointContents contents;
         try (var wal = WriteAheadLog.open(log, LogSettings.DEFAULT)) {
             LogReplay.verifyLogCoversCatalog(wal, state);
             for (StoredCollection collection : state.catalog().storedCollections()) {
@@ -209,7 +209,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                     .deduplicationTable()
                     .results()
                     .forEach(each -> writes.put(each.writeId(), each.lsn()));
-            contents = new SnapshotContents(wal.firstLsn(), wal.epochs(), state.lsn(), writes);
+            contents = new CheckpointContents(wal.firstLsn(), wal.epochs(), state.lsn(), writes);
         }
         for (StoredCollection collection : state.catalog().storedCollections()) {
             if (cancelled.getAsBoolean()) return null;
@@ -224,7 +224,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         Lsn flushedLsn = catalog.flushedLsns().getOrDefault(id, Lsn.NONE);
         Lsn covered = collection.covered(flushedLsn);
         if (covered.next().compareTo(first) < 0) {
-            throw new CorruptSnapshotException(
+            throw new CorruptCheckpointException(
                     "the fetched files of collection "
                             + id
                             + " end at LSN "
@@ -255,7 +255,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                         "cannot verify " + path + ": " + corruption.getMessage(),
                         new IOException(corruption));
             }
-            throw new CorruptSnapshotException(
+            throw new CorruptCheckpointException(
                     "the fetched files of collection "
                             + id
                             + " are corrupt: "
@@ -267,9 +267,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     /**
      * Returns the result of {@link #verify}.
      *
-     * @throws IllegalStateException if the snapshot has not been verified
+     * @throws IllegalStateException if the checkpoint has not been verified
      */
-    public SnapshotContents verified() {
+    public CheckpointContents verified() {
         requireOpen();
         if (verified == null) throw new IllegalStateException("the snapshot has not been verified");
         return verified;

@@ -9,7 +9,7 @@ import io.lynse.query.source.BlockSummary;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** The streams of a replica between two entries. It retains their segments until it is closed. */
-public final class StreamSnapshot implements EventSnapshot {
+public final class StreamView implements EventView {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     // The limits of the deletions that wait for a rewrite. A run takes 16 bytes, in memory and in
@@ -55,7 +55,7 @@ public final class StreamSnapshot implements EventSnapshot {
     private final long revision;
     private final Runnable unpin;
 
-    StreamSnapshot(
+    StreamView(
             SortedMap<String, BlockTree> trees,
             Runnable unpin,
             ByteBuffer eventIds,
@@ -219,11 +219,11 @@ public final class StreamSnapshot implements EventSnapshot {
     }
 
     @Override
-    public EventSnapshot without(Set<Long> blocks) {
+    public EventView without(Set<Long> blocks) {
         var rest = new TreeMap<>(trees);
         for (long block : blocks) rest.replaceAll((_, tree) -> tree.without(block));
         rest.values().removeIf(BlockTree::isEmpty);
-        return new StreamSnapshot(
+        return new StreamView(
                 rest,
                 () -> {},
                 eventIds,

@@ -11,8 +11,8 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.grpc.transport.NodeChannels;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.transfer.RemoteSnapshotSource;
-import io.lynse.shard.transfer.RemoteSnapshotSources;
+import io.lynse.shard.transfer.RemoteCheckpointSource;
+import io.lynse.shard.transfer.RemoteCheckpointSources;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.transfer.CheckpointManifest;
 import io.lynse.storage.transfer.IncomingFiles.MissingRange;
@@ -37,10 +37,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Fetches snapshots from other members through the {@code CheckpointFiles} service, with one
+ * Fetches checkpoints from other members through the {@code CheckpointFiles} service, with one
  * channel per address.
  */
-public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoCloseable {
+public final class GrpcCheckpointSources implements RemoteCheckpointSources, AutoCloseable {
 
     // The source must flush its memtables first.
     private static final Duration HOLD_DEADLINE = Duration.ofMinutes(2);
@@ -58,18 +58,18 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
      *
      * @param connect opens an authenticated channel to {@code host:port}
      */
-    public GrpcSnapshotSources(NodeId self, Function<String, ManagedChannel> connect) {
+    public GrpcCheckpointSources(NodeId self, Function<String, ManagedChannel> connect) {
         this.self = self;
         this.connect = connect;
     }
 
     /**
-     * Returns the snapshot source at an address.
+     * Returns the checkpoint source at an address.
      *
      * @param address {@code host:port} of the member's gRPC listener
      * @param fence the epoch in which that member is the primary
      */
-    public RemoteSnapshotSource at(String address, Fence fence) {
+    public RemoteCheckpointSource at(String address, Fence fence) {
         return new GrpcSource(
                 () ->
                         CheckpointFilesGrpc.newBlockingStub(
@@ -79,7 +79,7 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
     }
 
     @Override
-    public RemoteSnapshotSource of(String uri, Fence fence) {
+    public RemoteCheckpointSource of(String uri, Fence fence) {
         String address = NodeChannels.address(uri);
         return new GrpcSource(
                 () ->
@@ -96,7 +96,7 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
     }
 
     private record GrpcSource(Supplier<CheckpointFilesBlockingStub> stub, Fence fence, NodeId self)
-            implements RemoteSnapshotSource {
+            implements RemoteCheckpointSource {
 
         @Override
         public Lease acquireLease(boolean forceNew) {
