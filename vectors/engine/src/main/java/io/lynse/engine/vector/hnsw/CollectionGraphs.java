@@ -186,7 +186,7 @@ public final class CollectionGraphs {
     public void verify(LongPredicate pace) {
         for (SegmentSidecars segment : published.keySet()) {
             for (SegmentGraph graph : segment.graphs()) {
-                GraphFile file = graph.file();
+                SidecarGraphFile file = graph.file();
                 if (file == null) continue;
                 try {
                     file.scrub(
@@ -243,7 +243,7 @@ public final class CollectionGraphs {
                                 segment.graphs().stream().map(SegmentGraph::definition))
                         .map(
                                 graph ->
-                                        new GraphFile(
+                                        new SidecarGraphFile(
                                                         segment,
                                                         graph,
                                                         GraphLoader.contentOf(

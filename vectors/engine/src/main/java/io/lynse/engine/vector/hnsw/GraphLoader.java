@@ -41,7 +41,7 @@ final class GraphLoader {
     private final IORunnable checkAborted;
     private final Content content;
     private final int dimension;
-    private final GraphFile file;
+    private final SidecarGraphFile file;
     private @Nullable VectorDocs knownDocs;
 
     GraphLoader(
@@ -62,7 +62,7 @@ final class GraphLoader {
                         : segment.getFieldInfos()
                                 .fieldInfo(RowDocument.VECTOR)
                                 .getVectorDimension();
-        file = new GraphFile(sidecars, definition, content);
+        file = new SidecarGraphFile(sidecars, definition, content);
     }
 
     static Content contentOf(GraphDefinition definition, GraphMemory memory) {
@@ -214,9 +214,10 @@ final class GraphLoader {
                         content,
                         links == null ? 0 : links.m(),
                         links == null ? 0 : links.upperListCount());
-        MemorySegment rows = MemorySegment.ofArray(GraphFile.encodeRows(docs, representatives));
+        MemorySegment rows =
+                MemorySegment.ofArray(SidecarGraphFile.encodeRows(docs, representatives));
         long bytes = layout.bytes() + rows.byteSize();
-        GraphFile.Writer writer =
+        SidecarGraphFile.Writer writer =
                 out -> {
                     var vectors =
                             new GraphVectors(
@@ -240,7 +241,8 @@ final class GraphLoader {
         return map();
     }
 
-    private SegmentGraph keepInMemory(long size, GraphFile.Writer writer) throws IOException {
+    private SegmentGraph keepInMemory(long size, SidecarGraphFile.Writer writer)
+            throws IOException {
         GraphMemory memory = builds.memory();
         if (!memory.tryReserve(size)) throw lowDisk();
         log.atWarn()
@@ -255,7 +257,7 @@ final class GraphLoader {
         try {
             var out = new MemoryOutput(arena.allocate(size, Long.BYTES));
             writer.writeTo(out);
-            GraphFile.Contents contents = decode(out.contents);
+            SidecarGraphFile.Contents contents = decode(out.contents);
             LoadedGraph graph = contents.image().inPlace(randomValues(contents.docs()));
             return new SegmentGraph(
                     definition, contents, null, new GraphHandle(graph, free), memory);
@@ -268,7 +270,7 @@ final class GraphLoader {
     private SegmentGraph map() throws IOException {
         Arena arena = Arena.ofShared();
         try {
-            GraphFile.Contents contents = decode(file.map(arena));
+            SidecarGraphFile.Contents contents = decode(file.map(arena));
             LoadedGraph graph =
                     contents.image().mapped(randomValues(contents.docs()), file.map(arena));
             return new SegmentGraph(
@@ -283,9 +285,9 @@ final class GraphLoader {
         }
     }
 
-    private GraphFile.Contents decode(MemorySegment bytes) {
+    private SidecarGraphFile.Contents decode(MemorySegment bytes) {
         var contents =
-                GraphFile.decode(
+                SidecarGraphFile.decode(
                         new GraphImage(bytes, dimension, content, definition.metric()),
                         bytes,
                         segment.maxDoc());

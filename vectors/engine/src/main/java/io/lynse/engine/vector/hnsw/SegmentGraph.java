@@ -21,13 +21,14 @@ import java.util.stream.IntStream;
 
 /**
  * The graph of one dense vector in one segment, ready for searches. Its nodes are the ordinals of
- * {@link #docs}. It is mapped from its {@link GraphFile}, and {@link GraphMemory} adds and removes
- * a copy in memory at any time. After it is closed, searches get null, and scan. Thread-safe.
+ * {@link #docs}. It is mapped from its {@link SidecarGraphFile}, and {@link GraphMemory} adds and
+ * removes a copy in memory at any time. After it is closed, searches get null, and scan.
+ * Thread-safe.
  */
 public final class SegmentGraph {
     private final GraphDefinition definition;
-    private final GraphFile.Contents contents;
-    private final @Nullable GraphFile file;
+    private final SidecarGraphFile.Contents contents;
+    private final @Nullable SidecarGraphFile file;
     private final GraphHandle stored;
     private final GraphMemory memory;
     private volatile @Nullable GraphHandle copy;
@@ -42,8 +43,8 @@ public final class SegmentGraph {
      */
     SegmentGraph(
             GraphDefinition definition,
-            GraphFile.Contents contents,
-            @Nullable GraphFile file,
+            SidecarGraphFile.Contents contents,
+            @Nullable SidecarGraphFile file,
             GraphHandle stored,
             GraphMemory memory) {
         this.definition = definition;
@@ -172,7 +173,7 @@ public final class SegmentGraph {
         return contents.duplicates();
     }
 
-    @Nullable GraphFile file() {
+    @Nullable SidecarGraphFile file() {
         return file;
     }
 

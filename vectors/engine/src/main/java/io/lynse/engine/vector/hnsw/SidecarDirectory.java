@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps each {@link GraphFile} and index file as long as its segment. The files belong to no
+ * Keeps each {@link SidecarGraphFile} and index file as long as its segment. The files belong to no
  * commit, so checkpoint transfers and backups omit them, and Lucene would delete them if this class
  * did not hide them. A release that does not know a suffix therefore deletes its files when it
  * opens the index.

@@ -109,7 +109,7 @@ public final class GraphReader extends KnnVectorsReader {
     /** Reads the whole graph, with level 0 in the arena, after verifying its file. */
     public Links readLinks(Arena arena, IORunnable checkAborted) throws IOException {
         var links = new Links(graph().size(), spec.m(), arena);
-        duplicates = GraphFileReader.read(linkFile.clone(), graph(), links, checkAborted);
+        duplicates = LuceneGraphReader.read(linkFile.clone(), graph(), links, checkAborted);
         return links;
     }
 

@@ -84,7 +84,7 @@ final class GraphWriter extends KnnVectorsWriter {
             var builder = new GraphBuilder(spec, vectors, merge::checkAborted);
             builder.startFromLargest(sourceGraphs(field, merge));
             Links links = builder.link(builds.memory(), false, progress);
-            new GraphFiles(links, builder.representatives()).write(state, field);
+            new LuceneGraphWriter(links, builder.representatives()).write(state, field);
         }
     }
 

@@ -14,11 +14,12 @@ import org.apache.lucene.util.hnsw.HnswGraph;
 import java.io.IOException;
 
 /**
- * Verifies a {@code .vex} file and decodes all its neighbor lists in one pass. {@link GraphFiles}
- * describes the format. Lucene's reader seeks to each list through a mapped file, which is slow
- * until the JIT has compiled it, and a restart would need two such passes. Not thread-safe.
+ * Verifies a {@code .vex} file and decodes all its neighbor lists in one pass. {@link
+ * LuceneGraphWriter} describes the format. Lucene's reader seeks to each list through a mapped
+ * file, which is slow until the JIT has compiled it, and a restart would need two such passes. Not
+ * thread-safe.
  */
-final class GraphFileReader {
+final class LuceneGraphReader {
 
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int VINT_BYTES_MAX = 5;
@@ -34,7 +35,7 @@ final class GraphFileReader {
     private final byte[] buffer;
     private final ByteArrayDataInput buffered;
 
-    private GraphFileReader(IndexInput file, Links links) throws IOException {
+    private LuceneGraphReader(IndexInput file, Links links) throws IOException {
         this.file = file;
         this.links = links;
         CodecUtil.checksumEntireFile(file);
@@ -57,7 +58,7 @@ final class GraphFileReader {
      */
     static Duplicates read(IndexInput file, HnswGraph graph, Links links, IORunnable checkAborted)
             throws IOException {
-        var reader = new GraphFileReader(file, links);
+        var reader = new LuceneGraphReader(file, links);
         Duplicates duplicates = Duplicates.from(reader.readLevelZero(checkAborted));
         for (int level = 1; level < graph.numLevels(); level++) {
             checkAborted.run();

@@ -69,7 +69,7 @@ import java.util.stream.Stream;
  * Compares graphs with those from Lucene's own writer, which links every row. Data from released
  * versions contains such graphs.
  */
-class GraphFilesIT {
+class LuceneGraphWriterIT {
 
     private static final GraphSpec SPEC = new GraphSpec(Metric.L2, 8, 32);
     private static final int ROWS = 1_500;

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  *       footer
  * </pre>
  */
-final class GraphFiles {
+final class LuceneGraphWriter {
 
     private static final String META_CODEC = "Lucene99HnswVectorsFormatMeta";
     private static final String INDEX_CODEC = "Lucene99HnswVectorsFormatIndex";
@@ -52,7 +52,7 @@ final class GraphFiles {
      * @param representatives see {@link DuplicateFinder#representatives}; the graph has exactly
      *     these nodes
      */
-    GraphFiles(Links graph, int[] representatives) {
+    LuceneGraphWriter(Links graph, int[] representatives) {
         this.graph = graph;
         this.representatives = representatives;
         firstZero =

@@ -45,7 +45,7 @@ import java.util.stream.IntStream;
  *   int64    the CRC-32 of all earlier bytes, little-endian
  * </pre>
  */
-final class GraphFile {
+final class SidecarGraphFile {
     private static final int NAME_DIGEST_BYTES = 8;
     private static final int TRAILER_BYTES = 32 + Long.BYTES;
     private static final int STEP_BYTES = 1 << 20;
@@ -62,7 +62,8 @@ final class GraphFile {
     private final byte[] digest;
     private final String name;
 
-    GraphFile(SegmentSidecars sidecars, GraphDefinition definition, GraphLayout.Content content) {
+    SidecarGraphFile(
+            SegmentSidecars sidecars, GraphDefinition definition, GraphLayout.Content content) {
         directory = sidecars.directory();
         SegmentInfo segment = sidecars.segment();
         digest =
