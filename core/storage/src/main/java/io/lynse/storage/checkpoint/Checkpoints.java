@@ -15,7 +15,6 @@ import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.transfer.CheckpointLease;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +50,7 @@ import java.util.function.Supplier;
  * its cost ({@link CheckpointBacklog}), after a burst ({@link BurstPolicy}), and on request. Soon
  * after a drop, only the catalog is written, to free the space. Between steps 4 and 5, a checkpoint
  * is also pinned if an operator requested it ({@link PinnedCheckpoint}) or another node will copy
- * it ({@link CheckpointLease}).
+ * it ({@link Lease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 

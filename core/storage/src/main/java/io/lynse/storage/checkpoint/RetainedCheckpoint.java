@@ -8,7 +8,6 @@ import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.log.LogPin;
 import io.lynse.storage.log.WriteAheadLog;
-import io.lynse.storage.transfer.CheckpointLease;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,8 @@ import java.util.Map;
 
 /**
  * Retains the files of a checkpoint despite later writes, merges and drops: the commits that its
- * catalog names, and the log after them. For a {@link CheckpointLease}, the directories of dropped
- * collections are retained too.
+ * catalog names, and the log after them. For a {@link Checkpoints.Lease}, the directories of
+ * dropped collections are retained too.
  *
  * @param image the catalog that was written with the commits
  * @param flushedLsn for each collection, the LSN up to which its files contain all entries
