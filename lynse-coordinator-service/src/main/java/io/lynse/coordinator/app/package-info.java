@@ -1,4 +1,4 @@
-/** The coordinator's entry point, wiring, settings and coordinator-only HTTP routes. */
+/** The coordinator's entry point, wiring and settings. The subpackages have its own HTTP routes. */
 @NullMarked
 package io.lynse.coordinator.app;
 

@@ -1,4 +1,4 @@
-/** The memtable for applied rows, its flush to Lucene, and the views that reads use. */
+/** The memtable for applied rows, and its flush to Lucene. */
 @NullMarked
 package io.lynse.engine.memtable;
 
