@@ -54,7 +54,7 @@ class SelectionTest(unittest.TestCase):
     def test_other_files_select_their_readers(self) -> None:
         self.assertEqual(classes("docs/concepts.md"), "LinksTest")
         self.assertEqual(classes("helm/lynse/values.yaml"), "ChartIT LinksTest")
-        self.assertEqual(select(PROJECT, ["docker/check_text.py"]).steps, {"python"})
+        self.assertEqual(select(PROJECT, ["docker/check_sample.py"]).steps, {"python"})
 
     def test_a_document_selects_the_site(self) -> None:
         for changed in ("CHANGELOG.md", "docs/images/console-logs.png", "tools/site/requirements.txt"):

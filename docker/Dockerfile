@@ -36,17 +36,6 @@ FROM ${BASE_IMAGE} AS layers
 ARG SERVICE
 COPY --from=jars /src/${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
 RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work/layers
-# Removes the parts of libraries that no service loads: ICU's locale data, Ratis's own network transport with its JSON
-# parser and OpenSSL, the messages of Google's own APIs, the source maps and type declarations of the console's libraries,
-# and the compression libraries for macOS.
-RUN java -cp '/work/layers/application/lib/*' io.lynse.aot.JarTrimmer /work/layers/dependencies/lib \
-      'com/ibm/icu/impl/data/icudata/(coll|curr|lang|rbnf|region|translit|unit|zone)/.*' \
-      'org/apache/ratis/thirdparty/io/(grpc|netty/(bootstrap|channel|handler|resolver))/.*' \
-      'org/apache/ratis/thirdparty/com/google/(gson|protobuf/util)/.*' \
-      'META-INF/native/.*ratis_thirdparty_netty_tcnative_.*' \
-      'com/google/(api|apps|cloud|geo|logging|longrunning|shopping)/.*' \
-      'META-INF/resources/webjars/.*[.](map|d[.]c?ts)' \
-      'aircompressor/macos-.*'
 # The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.
 COPY --from=jars /src/tools/bench/target/lynse-bench.jar /work/bench.jar
 RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/application/

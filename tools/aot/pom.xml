@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-aot</artifactId>
-  <description>Steps that prepare a service ahead of time (AOT): the training run for its caches, and the trimming of its libraries</description>
+  <description>The training run for the services' ahead-of-time (AOT) caches</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-model</artifactId></dependency>

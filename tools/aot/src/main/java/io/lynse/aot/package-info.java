@@ -1,7 +1,4 @@
-/**
- * Steps that prepare a service before it runs: the training run from which {@code bin/lynse
- * prepare} creates the JVM's AOT caches, and the trimming of libraries for the container images.
- */
+/** The training run from which {@code bin/lynse prepare} creates the JVM's AOT caches. */
 @NullMarked
 package io.lynse.aot;
 
