@@ -61,7 +61,7 @@
 
     <tar destfile="${out}/${name}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset prefix="${name}" dir="${root}" includes="bin/lynse bin/lynxdb" filemode="755"/>
-      <tarfileset prefix="${name}" dir="${root}" includes="bin/jvm.options"/>
+      <tarfileset prefix="${name}" dir="${root}" includes="bin/jvm.options bin/*.sh"/>
       <tarfileset prefix="${name}/lib" dir="${lib}"/>
       <tarfileset prefix="${name}" dir="${basedir}/src/dist"/>
       <!-- In offline mode, Maven skips the SBOM with a warning. -->

@@ -64,7 +64,7 @@ class CommandLinesTest {
                 startsQdrant,
                 Passages::ofJava,
                 Set.of("--bootstrap", "--disable-telemetry", "--uri"));
-        assertValid("bin/lynse", Passages::ofShell, NOT_OURS);
+        assertValid("bin/(lynse|.*\\.sh)", Passages::ofShell, NOT_OURS);
     }
 
     /** Covers the chart's notes and alerts, the sample configurations and the systemd units. */

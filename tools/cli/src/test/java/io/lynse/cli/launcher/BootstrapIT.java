@@ -52,7 +52,14 @@ class BootstrapIT {
         }
         setPlatform("Linux", "x86_64");
         for (String file :
-                List.of("mvnw", "bin/lynse", "bin/jvm.options", ".mvn/bootstrap.sh", "pom.xml")) {
+                List.of(
+                        "mvnw",
+                        "bin/lynse",
+                        "bin/memory.sh",
+                        "bin/aot-cache.sh",
+                        "bin/jvm.options",
+                        ".mvn/bootstrap.sh",
+                        "pom.xml")) {
             // Keep the scripts from finding this machine's JDKs.
             script(
                     clone.resolve(file),

@@ -71,10 +71,12 @@ class LauncherIT {
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
         // Keep the launcher from reading this machine's system directories.
-        String text =
-                Files.readString(Path.of("../../bin/lynse"))
-                        .replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
-        script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
+        for (String file : List.of("bin/lynse", "bin/memory.sh", "bin/aot-cache.sh")) {
+            String text =
+                    Files.readString(Path.of("../..", file))
+                            .replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
+            script(home.resolve(file), text);
+        }
         Files.copy(Path.of("../../bin/jvm.options"), home.resolve("bin/jvm.options"));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
         script(jdk.resolve("bin/javac"), "");

@@ -1,0 +1,81 @@
+# Reads the memory of the machine or container, and derives the JVM's memory options from it.
+# bin/lynse sources this file, and provides $system.
+
+cgroup_limit_files() { # prints the files with the memory limits (bytes or "max") of this process's cgroup and its ancestors
+  [ -r /proc/self/cgroup ] || return 0
+  while IFS=: read -r _ controllers group; do
+    case ,$controllers, in
+      ,,) mount=/sys/fs/cgroup/ limit_file=memory.max ;; # cgroup v2
+      *,memory,*) mount=/sys/fs/cgroup/memory limit_file=memory.limit_in_bytes ;; # cgroup v1
+      *) continue ;;
+    esac
+    # In a container, the path may not exist. The mount's root is then the container's own cgroup.
+    while :; do
+      [ ! -r "$mount$group/$limit_file" ] || printf '%s\n' "$mount$group/$limit_file"
+      case $group in
+        */*) group=${group%/*} ;;
+        *) break ;;
+      esac
+    done
+  done </proc/self/cgroup
+}
+
+smallest_mb() { # prints the smallest number of bytes on stdin in MiB, or 0 if there is none
+  # cgroup v1 reports "no limit" as a number near 2^63.
+  awk '/^[0-9]+$/ && $1 < 2^60 && (!count++ || $1 < least) { least = $1 } END { printf "%d\n", least / 1048576 }'
+}
+
+meminfo_bytes() { awk -v key="$1:" '$1 == key { printf "%.0f\n", $2 * 1024 }' /proc/meminfo || true; }
+
+memory_mb() { # prints the smaller of physical memory and the cgroup limit in MiB, or 0 if neither is known
+  if [ "$system" = Linux ]; then
+    meminfo_bytes MemTotal
+    cgroup_limit_files | while IFS= read -r file; do cat "$file"; done
+  else
+    PATH=$PATH:/usr/sbin sysctl -n hw.memsize || true
+  fi 2>/dev/null | smallest_mb
+}
+
+available_mb() { # prints the MiB that new processes can use before the machine or a cgroup runs out of memory
+  [ "$system" = Linux ] || { memory_mb && return; } # macOS swaps instead of killing a process
+  {
+    meminfo_bytes MemAvailable
+    cgroup_limit_files | while IFS= read -r file; do
+      cat "$file" "${file%/*}/memory.stat" | awk '
+        NR == 1 { limit = $1 }
+        $1 ~ /^(anon|shmem|total_rss|total_shmem)$/ { used += $2 } # the kernel can reclaim the page cache
+        END { if (limit != "max") printf "%.0f\n", (limit > used ? limit - used : 0) }'
+    done
+  } 2>/dev/null | smallest_mb
+}
+
+# Keeps the heap near the size of its live data. G1 grows the heap when pauses exceed a share of the time, and it lowers
+# that share in proportion to the maximum heap. GCTimeRatio compensates, so a large limit does not cause a large heap.
+# A pause stops every core, so it may cost at most the time of one core. The JVM's default ratio, 12, is the maximum.
+growth_options() { # HEAP_MB
+  cores=$(getconf _NPROCESSORS_ONLN 2>/dev/null) || cores=1
+  time_ratio=$((6144 / $1))
+  [ "$time_ratio" -ge $((cores - 1)) ] || time_ratio=$((cores - 1))
+  [ "$time_ratio" -le 12 ] || time_ratio=12
+  [ "$time_ratio" -ge 1 ] || time_ratio=1
+  printf '%s ' -XX:MinHeapSize=128m -XX:InitialHeapSize=256m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50 \
+    "-XX:GCTimeRatio=$time_ratio"
+}
+
+# The heap gets a quarter of the memory and direct memory an eighth. Requests and quantized vectors have their own
+# limits (docs/reference/limits.md), and the page cache needs the rest. Above 31 GB the JVM cannot use compressed pointers.
+memory_options() { # MEMORY_MB
+  heap_mb=$(($1 / 4)) direct_mb=$(($1 / 8))
+  [ "$heap_mb" -ge 512 ] || heap_mb=512
+  [ "$heap_mb" -le 30720 ] || heap_mb=30720
+  [ "$direct_mb" -ge 2048 ] || direct_mb=2048
+  case ${LYNSE_JAVA_OPTS:-} in
+    *-XX:MaxRAM*) ;; # the JVM ignores MaxRAM and MaxRAMPercentage if -Xmx is set
+    *) printf '%s ' "-Xmx${heap_mb}m" ;;
+  esac
+  case "${LYNSE_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *-Xm[nsx]* | *-XX:*RAM* | *HeapSize=* | *HeapFreeRatio=* | *-XX:+Use*GC*) ;; # these could conflict with growth_options
+    *) growth_options "$heap_mb" ;;
+  esac
+  printf '%s\n' "-XX:MaxDirectMemorySize=${direct_mb}m"
+}
