@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lynse-bench</artifactId>
-  <description>Benchmarks of the engine, the write-ahead log and the HTTP layer</description>
+  <description>The benchmarks of the command lynse bench</description>
   <properties>
     <lynse.test.jvm>${lynse.jvm} --add-modules jdk.incubator.vector</lynse.test.jvm>
     <lynse.test.jit>-XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.test.jit>
