@@ -1,4 +1,4 @@
-# Publishes a release from its tag. See "Make a release" in CONTRIBUTING.md.
+# Publishes a release from its tag. See docs/development/release.md.
 name: Release
 
 on:

@@ -1,4 +1,4 @@
-# Publishes the manual on GitHub Pages. See "The manual's site" in CONTRIBUTING.md.
+# Publishes the manual on GitHub Pages. See docs/development/site.md.
 name: Site
 
 on:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks a release's tag, and produces its files and notes. See "Make a release" in CONTRIBUTING.md."""
+"""Checks a release's tag, and produces its files and notes. See docs/development/release.md."""
 
 import argparse
 import hashlib

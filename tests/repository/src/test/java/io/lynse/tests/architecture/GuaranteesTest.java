@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Checks that each guarantee in {@code ARCHITECTURE.md} cites a test that {@code .ci/run} runs. */
+/** Checks that each documented guarantee cites a test that {@code .ci/run} runs. */
 class GuaranteesTest {
 
     private static final Pattern CITATION = Pattern.compile("`([^`]+)`");
@@ -41,7 +41,8 @@ class GuaranteesTest {
 
     @Test
     void everyGuaranteeCitesATestThatRunsBeforeAMerge() throws IOException {
-        List<String> rows = guarantees(read("ARCHITECTURE.md"));
+        var rows = new ArrayList<>(guarantees(read("ARCHITECTURE.md"), "## Invariants"));
+        rows.addAll(guarantees(read("docs/internals/guarantees.md"), "# Further guarantees"));
         List<TestClass> classes = TestClass.ofRepository();
         List<String> secondTier = secondTierClasses(read("pom.xml"));
 
@@ -81,10 +82,10 @@ class GuaranteesTest {
         assertThat(findProblems(row, SAMPLES, SAMPLE_SECOND_TIER)).isEmpty();
     }
 
-    /** Returns the rows of the tables under "Invariants", without their headers. */
-    private static List<String> guarantees(String document) {
+    /** Returns the rows of the tables under a heading, without their headers. */
+    private static List<String> guarantees(String document, String heading) {
         return document.lines()
-                .dropWhile(line -> !line.equals("## Invariants"))
+                .dropWhile(line -> !line.equals(heading))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("## "))
                 .filter(line -> line.startsWith("| ") && !line.endsWith("| code | tests |"))

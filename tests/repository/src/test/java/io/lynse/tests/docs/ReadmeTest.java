@@ -42,7 +42,14 @@ class ReadmeTest {
                     ".cfg", Pattern.compile("\\b([A-Z]\\w+)"));
 
     static Stream<Path> documents() throws IOException {
-        return Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")
+        return Stream.of(
+                        "README.md",
+                        "ARCHITECTURE.md",
+                        "CONTRIBUTING.md",
+                        "docs/development/nightly-tests.md",
+                        "docs/development/recipes.md",
+                        "docs/development/release.md",
+                        "docs/development/site.md")
                 .map(Repository.root()::resolve);
     }
 
@@ -129,7 +136,8 @@ class ReadmeTest {
                 new StringBuilder(Files.readString(Repository.root().resolve("ARCHITECTURE.md")));
         text.append(Files.readString(Repository.root().resolve("CONTRIBUTING.md")));
         for (Path document : RepositoryFiles.endingWith(".md")) {
-            if (document.startsWith(Repository.root().resolve("docs/internals"))) {
+            if (document.startsWith(Repository.root().resolve("docs/internals"))
+                    || document.startsWith(Repository.root().resolve("docs/development"))) {
                 text.append(Files.readString(document));
             }
         }
