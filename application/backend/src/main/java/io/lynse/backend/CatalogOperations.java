@@ -11,6 +11,7 @@ import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ public interface CatalogOperations {
      *
      * @throws LynseException Unavailable if a process of the cluster runs an older version
      */
-    default void requireFormatLevel(int level, Deadline deadline) {}
+    default void requireFormatLevel(FormatLevel level, Deadline deadline) {}
 
     /** Returns a format level that can be used without preventing a rollback. Needs no I/O. */
     int enabledFormatLevel();

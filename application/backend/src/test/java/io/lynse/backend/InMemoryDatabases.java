@@ -442,7 +442,7 @@ public final class InMemoryDatabases
 
     @Override
     public int enabledFormatLevel() {
-        return FormatLevel.VECTOR_STORAGE;
+        return FormatLevel.VECTOR_STORAGE.number();
     }
 
     @Override

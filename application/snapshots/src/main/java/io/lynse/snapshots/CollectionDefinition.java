@@ -39,7 +39,7 @@ record CollectionDefinition(
     }
 
     boolean hasOnDiskIndex() {
-        return !equals(supportedAt(FormatLevel.PACKS));
+        return !equals(supportedAt(FormatLevel.PACKS.number()));
     }
 
     /** Returns the size of one stored main vector. */

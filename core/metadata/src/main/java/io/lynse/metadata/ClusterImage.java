@@ -107,7 +107,7 @@ public record ClusterImage(
                 lease,
                 coordinators,
                 topology,
-                FormatLevel.VECTORS,
+                FormatLevel.VECTORS.number(),
                 null,
                 DropRecords.NONE,
                 0);
@@ -268,7 +268,7 @@ public record ClusterImage(
     }
 
     public LabelRouting labelRouting() {
-        if (formatLevel < FormatLevel.LOG_LAYOUT) return LabelRouting.NEVER;
+        if (formatLevel < FormatLevel.LOG_LAYOUT.number()) return LabelRouting.NEVER;
         return labelRoutingFromMillis == 0
                 ? LabelRouting.ALWAYS
                 : new LabelRouting(1_000_000 * labelRoutingFromMillis);
@@ -276,7 +276,7 @@ public record ClusterImage(
 
     /** Returns whether the absence of a generation is no longer taken for its drop. */
     public boolean recordsDrops() {
-        return formatLevel >= FormatLevel.DATA_SAFETY;
+        return formatLevel >= FormatLevel.DATA_SAFETY.number();
     }
 
     /**

@@ -278,7 +278,7 @@ public sealed interface Command {
             implements Command {
         /** Creates the announcement of a coordinator that reports no format level. */
         public AnnounceCoordinator(LeaseImage.Holder process, String uri) {
-            this(process, uri, FormatLevel.VECTORS);
+            this(process, uri, FormatLevel.VECTORS.number());
         }
     }
 

@@ -22,6 +22,6 @@ public record CoordinatorImage(
 
     /** Creates the registration of a coordinator that reports no format level. */
     public CoordinatorImage(LeaseImage.Holder process, String uri, long announcements) {
-        this(process, uri, announcements, FormatLevel.VECTORS);
+        this(process, uri, announcements, FormatLevel.VECTORS.number());
     }
 }

@@ -302,7 +302,7 @@ public sealed interface Decision {
 
     private static Decision changeAliases(ClusterImage image, AliasChange change) {
         // The level makes an older version refuse the image instead of dropping the aliases.
-        if (image.formatLevel() < FormatLevel.ROW_CHANGES) {
+        if (image.formatLevel() < FormatLevel.ROW_CHANGES.number()) {
             return rejected(
                     new LynseError.Conflict(
                             "aliases require that every node is confirmed to support them"));

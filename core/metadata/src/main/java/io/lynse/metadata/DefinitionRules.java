@@ -95,7 +95,7 @@ public final class DefinitionRules {
 
     /** The level makes an older version refuse the image instead of dropping the properties. */
     private static Optional<LynseError> levelError(ClusterImage image) {
-        if (image.formatLevel() >= FormatLevel.ROW_CHANGES) return Optional.empty();
+        if (image.formatLevel() >= FormatLevel.ROW_CHANGES.number()) return Optional.empty();
         return Optional.of(
                 new LynseError.Conflict(
                         "collection properties require that every node is confirmed to support"
@@ -104,7 +104,7 @@ public final class DefinitionRules {
 
     private static Optional<LynseError> fieldLevelError(
             ClusterImage image, CollectionDefinition definition) {
-        if (image.formatLevel() >= VectorField.formatLevel(definition.vectorFields()))
+        if (image.formatLevel() >= VectorField.formatLevel(definition.vectorFields()).number())
             return Optional.empty();
         return Optional.of(
                 new LynseError.Conflict(

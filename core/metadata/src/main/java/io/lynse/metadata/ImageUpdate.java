@@ -76,7 +76,8 @@ final class ImageUpdate {
             case MetadataRecord.PropertiesChanged(CollectionId id, var edit) ->
                     change(id, old -> old.withProperties(edit.applyTo(old.properties())));
             case MetadataRecord.FormatLevelRaised(int level, long fromMillis) -> {
-                if (formatLevel < FormatLevel.LOG_LAYOUT) labelRoutingFromMillis = fromMillis;
+                if (formatLevel < FormatLevel.LOG_LAYOUT.number())
+                    labelRoutingFromMillis = fromMillis;
                 formatLevel = level;
             }
             case MetadataRecord.CollectionIdsSkipped(long next) -> nextCollectionId = next;

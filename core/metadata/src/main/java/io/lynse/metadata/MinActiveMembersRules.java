@@ -26,7 +26,7 @@ final class MinActiveMembersRules {
         }
         // After the factor was lowered, the groups still have their surplus members for a while.
         // Owners of older versions lack this rule, and all owners must decide alike.
-        if (image.formatLevel() >= FormatLevel.RESHARDING
+        if (image.formatLevel() >= FormatLevel.RESHARDING.number()
                 && topology != null
                 && minimum > topology.replicationFactor()) {
             return invalid(

@@ -53,7 +53,7 @@ public final class ReplicationFactorRules {
         Optional<LynseError> outOfRange = rangeError(factor);
         if (outOfRange.isPresent()) return Decision.rejected(outOfRange.get());
         // The level makes an older version refuse the image instead of dropping the pending raise.
-        if (image.formatLevel() < FormatLevel.RESHARDING) {
+        if (image.formatLevel() < FormatLevel.RESHARDING.number()) {
             return HostRules.conflict(
                     "a change of the replication factor requires that every node is confirmed to"
                             + " support it");

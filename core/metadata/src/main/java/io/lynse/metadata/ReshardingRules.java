@@ -57,7 +57,7 @@ public final class ReshardingRules {
 
     static Decision start(ClusterImage image, CollectionImage collection, int shards) {
         // The level makes an older version refuse the image instead of dropping the target.
-        if (image.formatLevel() < FormatLevel.RESHARDING) {
+        if (image.formatLevel() < FormatLevel.RESHARDING.number()) {
             return conflict("resharding requires that every node is confirmed to support it");
         }
         Optional<LynseError> error = startError(image, collection, shards);

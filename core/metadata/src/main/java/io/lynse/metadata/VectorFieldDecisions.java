@@ -12,7 +12,7 @@ final class VectorFieldDecisions {
     private VectorFieldDecisions() {}
 
     static Decision create(ClusterImage image, CollectionImage collection, VectorField field) {
-        if (image.formatLevel() < field.formatLevel()) {
+        if (image.formatLevel() < field.formatLevel().number()) {
             return Decision.rejected(
                     new LynseError.Conflict(
                             "the cluster has not confirmed that all its nodes support "

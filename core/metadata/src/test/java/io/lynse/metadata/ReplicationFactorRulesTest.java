@@ -29,7 +29,8 @@ class ReplicationFactorRulesTest {
                     List.of(),
                     Stream.of("a", "b", "c").map(ReplicationFactorRulesTest::host).toList());
     private static final ClusterImage THREE =
-            UNCONFIRMED.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING));
+            UNCONFIRMED.apply(
+                    new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING.number()));
 
     @ParameterizedTest(name = "minimum {0}, then the factors {1}")
     @CsvSource({
@@ -119,7 +120,9 @@ class ReplicationFactorRulesTest {
                                 8,
                                 Durability.DEFAULT,
                                 List.copyOf(THREE.groups().values()))
-                        .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING));
+                        .apply(
+                                new MetadataRecord.FormatLevelRaised(
+                                        FormatLevel.RESHARDING.number()));
 
         assertRejected(UNCONFIRMED, lower, LynseError.Conflict.class);
         assertRejected(configured, lower, LynseError.Conflict.class);

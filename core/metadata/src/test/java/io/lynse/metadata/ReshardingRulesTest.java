@@ -4,6 +4,7 @@ import static io.lynse.metadata.Resharding.Phase.COPYING;
 import static io.lynse.metadata.Resharding.Phase.SEALING;
 import static io.lynse.metadata.Resharding.Phase.SWITCHED;
 import static io.lynse.metadata.Resharding.Phase.UPLOADED;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
@@ -42,7 +43,7 @@ class ReshardingRulesTest {
                             DOCS, new CollectionSpec(2, ElementType.FLOAT32, "text", 1), null),
                     new Command.AllocateIds(SOURCE, 100, 0));
     private static final ClusterImage BEFORE =
-            after(UNCONFIRMED, new Command.RaiseFormatLevel(FormatLevel.RESHARDING));
+            after(UNCONFIRMED, new Command.RaiseFormatLevel(FormatLevel.RESHARDING.number()));
 
     @Test
     void startDeclaresAHiddenGenerationWithANewId() {

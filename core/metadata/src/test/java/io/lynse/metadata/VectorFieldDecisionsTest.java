@@ -47,7 +47,7 @@ class VectorFieldDecisionsTest {
     private static final ClusterImage IMAGE =
             after(
                     UNCONFIRMED,
-                    new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS),
+                    new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS.number()),
                     create("image", 4));
     private static final ClusterImage FULL =
             after(
@@ -106,7 +106,9 @@ class VectorFieldDecisionsTest {
     @Test
     void repeatedCommandsChangeNothing() {
         assertThat(Decision.decide(FULL, create("image", 4))).isEqualTo(Decision.noChange());
-        assertThat(Decision.decide(IMAGE, new Command.RaiseFormatLevel(FormatLevel.STREAMS)))
+        assertThat(
+                        Decision.decide(
+                                IMAGE, new Command.RaiseFormatLevel(FormatLevel.STREAMS.number())))
                 .isEqualTo(Decision.noChange());
     }
 
@@ -127,7 +129,7 @@ class VectorFieldDecisionsTest {
                         changed,
                         changed.recovered(),
                         RestoredImage.of("other", UNCONFIRMED, changed, Map.of()))) {
-            assertThat(image.formatLevel()).isEqualTo(FormatLevel.ATTACHMENTS);
+            assertThat(image.formatLevel()).isEqualTo(FormatLevel.ATTACHMENTS.number());
             assertThat(image.collection(ONE).orElseThrow().vectorFields())
                     .containsExactly(
                             field("audio", 2),

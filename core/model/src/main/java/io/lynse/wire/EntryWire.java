@@ -149,9 +149,9 @@ public final class EntryWire {
      * so that an older release refuses the log instead of skipping the entry.
      */
     public static EntryType deleteMatchingType(Condition where) {
-        int level = where.formatLevel();
-        if (level >= FormatLevel.SCORERS) return EntryType.DELETE_MATCHING_V2;
-        return level < FormatLevel.ROW_CHANGES
+        FormatLevel level = where.formatLevel();
+        if (level.isAtLeast(FormatLevel.SCORERS)) return EntryType.DELETE_MATCHING_V2;
+        return level.isBelow(FormatLevel.ROW_CHANGES)
                 ? EntryType.DELETE_MATCHING
                 : EntryType.DELETE_MATCHING_TYPED;
     }
@@ -168,7 +168,7 @@ public final class EntryWire {
 
     /** Returns the type of the entry that creates a field. */
     public static EntryType defineVectorFieldType(VectorField field) {
-        return field.formatLevel() < FormatLevel.SCORERS
+        return field.formatLevel().isBelow(FormatLevel.SCORERS)
                 ? EntryType.DEFINE_VECTOR_FIELD
                 : EntryType.DEFINE_VECTOR_FIELD_V2;
     }
@@ -176,14 +176,14 @@ public final class EntryWire {
     /** Returns the type of the entry that creates a collection without fields. */
     public static EntryType createCollectionType(CollectionName name) {
         if (name.isHidden()) return EntryType.CREATE_HIDDEN_COLLECTION;
-        return name.formatLevel() < FormatLevel.SCORERS
+        return name.formatLevel().isBelow(FormatLevel.SCORERS)
                 ? EntryType.CREATE_COLLECTION
                 : EntryType.CREATE_COLLECTION_V2;
     }
 
     /** Returns the type of the entry that changes aliases. */
     public static EntryType changeAliasesType(AliasChange change) {
-        return change.formatLevel() < FormatLevel.SCORERS
+        return change.formatLevel().isBelow(FormatLevel.SCORERS)
                 ? EntryType.CHANGE_ALIASES
                 : EntryType.CHANGE_ALIASES_V2;
     }
@@ -191,7 +191,7 @@ public final class EntryWire {
     /** Returns the type of the entry that creates a collection together with its fields. */
     public static EntryType defineCollectionType(CollectionName name, List<VectorField> fields) {
         if (name.isHidden()) return EntryType.DEFINE_HIDDEN_COLLECTION;
-        return Math.max(name.formatLevel(), VectorField.formatLevel(fields)) < FormatLevel.SCORERS
+        return name.formatLevel().max(VectorField.formatLevel(fields)).isBelow(FormatLevel.SCORERS)
                 ? EntryType.DEFINE_COLLECTION
                 : EntryType.DEFINE_COLLECTION_V2;
     }

@@ -59,7 +59,7 @@ public final class RowChangeWire {
 
     /** Returns the type of the entry for a change. */
     public static EntryType type(RowChange change) {
-        boolean v2 = change.formatLevel() >= FormatLevel.SCORERS;
+        boolean v2 = change.formatLevel().isAtLeast(FormatLevel.SCORERS);
         return switch (change) {
             case RowChange.Replace _ -> v2 ? EntryType.PUT_ROWS_V2 : EntryType.PUT_ROWS;
             case RowChange.Patch _ -> v2 ? EntryType.PATCH_ROWS_V2 : EntryType.PATCH_ROWS;

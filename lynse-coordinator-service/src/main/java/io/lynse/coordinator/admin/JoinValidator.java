@@ -11,7 +11,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.request.Deadline;
-import io.lynse.model.version.Release;
+import io.lynse.model.version.FormatLevel;
 
 import java.time.Duration;
 
@@ -113,7 +113,7 @@ final class JoinValidator {
             throw GroupLookup.conflict(
                     node
                             + " cannot read the formats of this cluster: upgrade it to release "
-                            + Release.oldestWith(image.formatLevel()).version()
+                            + FormatLevel.oldestRelease(image.formatLevel())
                             + " or later");
         }
     }

@@ -104,7 +104,8 @@ class CoordinatorStreams {
             boolean used =
                     settings.hasDestination()
                             || health.hasStreams()
-                            || authority.image().formatLevel() >= FormatLevel.LOG_LIFECYCLE;
+                            || authority.image().formatLevel()
+                                    >= FormatLevel.LOG_LIFECYCLE.number();
             if (!used || restores.progress().isPresent()) return AlertLoop.Role.NONE;
             return lease.heldLease().isPresent() ? AlertLoop.Role.LEADER : AlertLoop.Role.STANDBY;
         };

@@ -91,7 +91,7 @@ final class CatalogDiff {
             ShardGroupId group,
             GroupCatalog actual,
             List<CollectionInfo> unknown) {
-        if (image.formatLevel() < FormatLevel.RESHARDING) return List.of();
+        if (image.formatLevel() < FormatLevel.RESHARDING.number()) return List.of();
         var closures = new ArrayList<CatalogRepair>();
         for (CollectionInfo shard : unknown) {
             CollectionAccess access = actual.accessOf(shard.id());

@@ -301,7 +301,7 @@ public final class CollectionService {
         requireFormatLevel(FormatLevel.ROW_CHANGES, deadline);
     }
 
-    public void requireFormatLevel(int level, Deadline deadline) {
+    public void requireFormatLevel(FormatLevel level, Deadline deadline) {
         gate.requireEverywhere(level, deadline.atMost(PROPOSAL_TIMEOUT));
     }
 
@@ -317,7 +317,7 @@ public final class CollectionService {
 
     /** An older process cannot decode a name beyond the ASCII rule. */
     private void requireName(CollectionName name, Deadline deadline) {
-        if (name.formatLevel() > FormatLevel.VECTORS)
+        if (name.formatLevel() != FormatLevel.VECTORS)
             requireFormatLevel(name.formatLevel(), deadline);
     }
 

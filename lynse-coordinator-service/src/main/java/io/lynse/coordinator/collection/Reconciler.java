@@ -132,7 +132,7 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                     gate.requireForEntries(FormatLevel.VECTOR_STORAGE, Set.of(group), deadline);
                 }
                 if (repair instanceof CatalogRepair.Create(CollectionImage collection)
-                        && collection.name().formatLevel() > FormatLevel.VECTORS) {
+                        && collection.name().formatLevel() != FormatLevel.VECTORS) {
                     gate.requireForEntries(
                             collection.name().formatLevel(), Set.of(group), deadline);
                 }
@@ -166,7 +166,7 @@ public final class Reconciler implements Consumer<ShardGroupId> {
         boolean withFields =
                 !collection.vectorFields().isEmpty()
                         && collection.indexMode() != null
-                        && authority.image().formatLevel() >= FormatLevel.ROW_CHANGES
+                        && authority.image().formatLevel() >= FormatLevel.ROW_CHANGES.number()
                         && gate.allowsEntries(
                                 VectorField.formatLevel(collection.vectorFields()), Set.of(group));
         return withFields

@@ -129,7 +129,7 @@ public final class UnknownShardMonitor implements AutoCloseable {
     void requireCreatable(CollectionName name, int shards, Deadline deadline) {
         ClusterImage image = authority.image();
         // Consecutive ids can repeat those of any shard that this coordinator has not seen.
-        boolean consecutiveIds = image.formatLevel() < FormatLevel.DATA_SAFETY;
+        boolean consecutiveIds = image.formatLevel() < FormatLevel.DATA_SAFETY.number();
         if (consecutiveIds) {
             List<ShardGroupId> unseen =
                     GroupLayout.groupsForNewCollection(image, shards).stream()

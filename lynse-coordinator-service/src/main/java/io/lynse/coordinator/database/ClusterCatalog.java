@@ -23,6 +23,7 @@ import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.ReadContext;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.HashMap;
 import java.util.List;
@@ -177,7 +178,7 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
-    public void requireFormatLevel(int level, Deadline deadline) {
+    public void requireFormatLevel(FormatLevel level, Deadline deadline) {
         collections.requireFormatLevel(level, deadline);
     }
 

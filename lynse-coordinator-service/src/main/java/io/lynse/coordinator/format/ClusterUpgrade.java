@@ -58,22 +58,22 @@ public final class ClusterUpgrade implements Upgrade {
         // Equal nodes and log streams record no level, but release 0.1.0 has neither.
         int floor =
                 image.topology() != null || health.hasStreams()
-                        ? FormatLevel.STREAMS
-                        : FormatLevel.VECTORS;
+                        ? FormatLevel.STREAMS.number()
+                        : FormatLevel.VECTORS.number();
         return Optional.of(new UpgradeStatus(Math.max(floor, image.formatLevel())));
     }
 
     @Override
     public boolean finalizeUpgrade(Deadline deadline) {
         ClusterImage image = authority.confirmedImage(deadline);
-        if (image.formatLevel() >= FormatLevel.CURRENT) return false;
+        if (image.formatLevel() >= FormatLevel.CURRENT.number()) return false;
         LevelSurvey survey = LevelSurvey.take(nodes(image), image.topology() != null, shards);
         Optional<LynseError> obstacle = obstacle(survey, image.coordinators().values());
         if (obstacle.isPresent()) throw new LynseException(obstacle.get());
         requireDropsApplied.accept(deadline);
         long labelRoutingFromMillis = clockMillis.getAsLong() + LABEL_ROUTING_DELAY.toMillis();
         authority.propose(
-                new Command.RaiseFormatLevel(FormatLevel.CURRENT, labelRoutingFromMillis),
+                new Command.RaiseFormatLevel(FormatLevel.CURRENT.number(), labelRoutingFromMillis),
                 deadline);
         return true;
     }
@@ -95,9 +95,9 @@ public final class ClusterUpgrade implements Upgrade {
     /** Returns an error that names every process that is outdated or unreachable. */
     static Optional<LynseError> obstacle(
             LevelSurvey survey, Collection<CoordinatorImage> coordinators) {
-        var outdated = new ArrayList<>(survey.below(FormatLevel.CURRENT));
+        var outdated = new ArrayList<>(survey.below(FormatLevel.CURRENT.number()));
         coordinators.stream()
-                .filter(each -> each.formatLevel() < FormatLevel.CURRENT)
+                .filter(each -> each.formatLevel() < FormatLevel.CURRENT.number())
                 .map(each -> "the coordinator " + each.uri())
                 .distinct()
                 .forEach(outdated::add);

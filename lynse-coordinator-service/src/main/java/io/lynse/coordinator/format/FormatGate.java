@@ -11,7 +11,6 @@ import io.lynse.metadata.CoordinatorImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.version.FormatLevel;
-import io.lynse.model.version.Release;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +43,7 @@ public final class FormatGate {
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final ToIntBiFunction<NodeAddress, Deadline> ownerLevel;
-    private final AtomicInteger confirmedLevel = new AtomicInteger(FormatLevel.VECTORS);
+    private final AtomicInteger confirmedLevel = new AtomicInteger(FormatLevel.VECTORS.number());
     private final AtomicLong nextRecordNanos = new AtomicLong(System.nanoTime());
 
     /**
@@ -66,18 +65,18 @@ public final class FormatGate {
      *
      * @throws LynseException Unavailable, with the member that prevents it
      */
-    public void requireForEntries(int level, Set<ShardGroupId> targets, Deadline deadline) {
+    public void requireForEntries(FormatLevel level, Set<ShardGroupId> targets, Deadline deadline) {
         requireEnabled(level);
         requireMembers(level, targets, deadline);
         // Log streams need no record, because the members report whether they store any.
-        if (level > FormatLevel.STREAMS && authority.image().formatLevel() < level)
+        if (level.isAtLeast(FormatLevel.ATTACHMENTS) && !isRecorded(level))
             recordInBackground(level);
     }
 
     /**
      * Like {@link #requireForEntries}, for a feature that a request can do without. Never waits.
      */
-    public boolean allowsEntries(int level, Set<ShardGroupId> targets) {
+    public boolean allowsEntries(FormatLevel level, Set<ShardGroupId> targets) {
         try {
             requireForEntries(level, targets, Deadline.after(Duration.ZERO));
             return true;
@@ -90,8 +89,8 @@ public final class FormatGate {
      * Like {@link #allowsEntries}, for a format that the request has not asked for. Such a format
      * must not prevent a rollback, so it never raises the recorded level.
      */
-    public boolean allowsImplicitEntries(int level, Set<ShardGroupId> targets) {
-        return authority.image().formatLevel() >= level && allowsEntries(level, targets);
+    public boolean allowsImplicitEntries(FormatLevel level, Set<ShardGroupId> targets) {
+        return isRecorded(level) && allowsEntries(level, targets);
     }
 
     /**
@@ -100,7 +99,7 @@ public final class FormatGate {
      *
      * @throws LynseException Unavailable, with an outdated member
      */
-    public void requireForReads(int level, ShardGroupId group) {
+    public void requireForReads(FormatLevel level, ShardGroupId group) {
         Optional<String> uri =
                 FormatPolicy.blocksReads(
                         level, authority.image().group(group), health::formatLevel);
@@ -108,9 +107,12 @@ public final class FormatGate {
     }
 
     /** Returns whether a member of the group is known to lack a level. Records nothing. */
-    public boolean hasOutdatedMember(int level, ShardGroupId group) {
+    public boolean hasOutdatedMember(FormatLevel level, ShardGroupId group) {
         return authority.image().group(group).members().stream()
-                .anyMatch(member -> health.formatLevel(member.uri()).orElse(level) < level);
+                .anyMatch(
+                        member ->
+                                health.formatLevel(member.uri()).orElse(level.number())
+                                        < level.number());
     }
 
     /**
@@ -119,14 +121,15 @@ public final class FormatGate {
      *
      * @throws LynseException Unavailable, with the member, owner or coordinator that prevents it
      */
-    public void requireForCommands(int level, Set<ShardGroupId> targets, Deadline deadline) {
+    public void requireForCommands(
+            FormatLevel level, Set<ShardGroupId> targets, Deadline deadline) {
         requireEnabled(level);
         requireMembers(level, targets, deadline);
-        if (authority.image().formatLevel() < level) record(level, deadline);
+        if (!isRecorded(level)) record(level, deadline);
     }
 
     /** Like {@link #requireForCommands}, for all groups. */
-    public void requireEverywhere(int level, Deadline deadline) {
+    public void requireEverywhere(FormatLevel level, Deadline deadline) {
         requireForCommands(level, authority.image().groups().keySet(), deadline);
     }
 
@@ -134,26 +137,30 @@ public final class FormatGate {
      * Like {@link #requireForCommands}, for a level that the restored data of a group already uses.
      * That data proves that the source was finalized, even if its stored metadata is older.
      */
-    public void adoptRestoredLevel(int level, ShardGroupId group, Deadline deadline) {
+    public void adoptRestoredLevel(FormatLevel level, ShardGroupId group, Deadline deadline) {
         requireMembers(level, Set.of(group), deadline);
-        if (authority.image().formatLevel() < level) record(level, deadline);
+        if (!isRecorded(level)) record(level, deadline);
     }
 
-    private void requireEnabled(int level) {
-        FormatLevel.requireEnabled(level, authority.image().formatLevel(), features(level));
+    private boolean isRecorded(FormatLevel level) {
+        return authority.image().formatLevel() >= level.number();
     }
 
-    private void requireMembers(int level, Set<ShardGroupId> targets, Deadline deadline) {
+    private void requireEnabled(FormatLevel level) {
+        level.requireEnabled(authority.image().formatLevel(), level.description());
+    }
+
+    private void requireMembers(FormatLevel level, Set<ShardGroupId> targets, Deadline deadline) {
         Deadline wait = deadline.atMost(REPORT_WAIT);
         while (true) {
             ClusterImage image = authority.image();
             boolean confirmed =
-                    Math.max(confirmedLevel.get(), image.formatLevel()) >= level
+                    Math.max(confirmedLevel.get(), image.formatLevel()) >= level.number()
                             || (level == FormatLevel.STREAMS && health.hasStreams());
             switch (FormatPolicy.decide(
                     level, image.groups().values(), targets, confirmed, health::formatLevel)) {
                 case FormatPolicy.Verdict.Supported() -> {
-                    if (!confirmed) confirmedLevel.accumulateAndGet(level, Math::max);
+                    if (!confirmed) confirmedLevel.accumulateAndGet(level.number(), Math::max);
                     return;
                 }
                 case FormatPolicy.Verdict.Outdated(ShardGroupId group, String uri) ->
@@ -162,7 +169,7 @@ public final class FormatGate {
                     if (wait.passed() || Thread.currentThread().isInterrupted()) {
                         throw unavailable(
                                 "the cluster's first use of %s needs the version of every member, but %s of shard group %s has not responded to this coordinator; start that member or remove it"
-                                        .formatted(features(level), uri, group));
+                                        .formatted(level.description(), uri, group));
                     }
                     authority.awaitNewer(image, wait.atMost(POLL_INTERVAL));
                 }
@@ -171,7 +178,7 @@ public final class FormatGate {
     }
 
     /** A data write needs neither the record nor a metadata quorum, so it does not wait. */
-    private void recordInBackground(int level) {
+    private void recordInBackground(FormatLevel level) {
         long now = System.nanoTime();
         long due = nextRecordNanos.get();
         if (now - due < 0 || !nextRecordNanos.compareAndSet(due, now + RECORD_INTERVAL.toNanos()))
@@ -193,9 +200,9 @@ public final class FormatGate {
     }
 
     /** An older owner stops at an unknown command, and an older coordinator cannot follow it. */
-    private void record(int level, Deadline deadline) {
+    private void record(FormatLevel level, Deadline deadline) {
         ClusterImage image = authority.confirmedImage(deadline);
-        if (image.formatLevel() >= level) return;
+        if (image.formatLevel() >= level.number()) return;
         // Members may have been added since the local confirmation, and any member can become an
         // owner.
         if (FormatPolicy.decide(
@@ -208,20 +215,20 @@ public final class FormatGate {
             throw outdated(level, group, uri);
         }
         for (CoordinatorImage coordinator : image.coordinators().values()) {
-            if (coordinator.formatLevel() < level)
+            if (coordinator.formatLevel() < level.number())
                 throw outdated(level, "the coordinator " + coordinator.uri());
         }
         for (NodeAddress owner : authority.quorumHealth().addresses()) {
             if (!hasReportedAsMember(image, owner, level)) requireOwner(level, owner, deadline);
         }
-        authority.propose(new Command.RaiseFormatLevel(level), deadline);
+        authority.propose(new Command.RaiseFormatLevel(level.number()), deadline);
         log.atInfo()
-                .addKeyValue("format_level", level)
-                .addKeyValue("oldest_release", Release.oldestWith(level).version())
+                .addKeyValue("format_level", level.number())
+                .addKeyValue("oldest_release", level.release())
                 .log("first use of a feature has limited rollbacks");
     }
 
-    private boolean hasReportedAsMember(ClusterImage image, NodeAddress owner, int level) {
+    private boolean hasReportedAsMember(ClusterImage image, NodeAddress owner, FormatLevel level) {
         return image.groups().values().stream()
                 .flatMap(group -> group.members().stream())
                 .filter(
@@ -231,11 +238,12 @@ public final class FormatGate {
                                         .equals(owner.grpcAddress()))
                 .anyMatch(
                         member ->
-                                health.formatLevel(member.uri()).orElse(FormatLevel.VECTORS)
-                                        >= level);
+                                health.formatLevel(member.uri())
+                                                .orElse(FormatLevel.VECTORS.number())
+                                        >= level.number());
     }
 
-    private void requireOwner(int level, NodeAddress owner, Deadline deadline) {
+    private void requireOwner(FormatLevel level, NodeAddress owner, Deadline deadline) {
         int reported;
         try {
             reported = ownerLevel.applyAsInt(owner, deadline.atMost(REPORT_WAIT));
@@ -243,43 +251,22 @@ public final class FormatGate {
             throw new LynseException(
                     new LynseError.Unavailable(
                             "the cluster's first use of %s needs the version of every metadata owner, but %s has not responded; start that owner or replace it"
-                                    .formatted(features(level), owner),
+                                    .formatted(level.description(), owner),
                             RETRY_AFTER),
                     failed);
         }
-        if (reported < level) throw outdated(level, "the metadata owner " + owner);
+        if (reported < level.number()) throw outdated(level, "the metadata owner " + owner);
     }
 
     /** Returns the error for a member whose version lacks a level. */
-    public static LynseException outdated(int level, ShardGroupId group, String uri) {
+    public static LynseException outdated(FormatLevel level, ShardGroupId group, String uri) {
         return outdated(level, uri + " of shard group " + group);
     }
 
-    private static LynseException outdated(int level, String process) {
+    private static LynseException outdated(FormatLevel level, String process) {
         return unavailable(
                 "%s runs a version without %s; upgrade that node to release %s or later"
-                        .formatted(process, features(level), Release.oldestWith(level).version()));
-    }
-
-    private static String features(int level) {
-        return switch (level) {
-            case FormatLevel.STREAMS -> "log streams";
-            case FormatLevel.EVENT_IDS -> "ids of log events";
-            case FormatLevel.CLUSTER_SETTINGS -> "log settings in the metadata";
-            case FormatLevel.LOG_LIFECYCLE ->
-                    "log deletion, retention rules, saved queries, lookup tables and text analysis";
-            case FormatLevel.SCORERS ->
-                    "multivectors, scorers, Unicode names, and filters with value sets, polygons or"
-                            + " analyzed text";
-            case FormatLevel.ATOMIC_LOADS -> "atomic restores and imports of collections";
-            case FormatLevel.VECTOR_STORAGE -> "the removal of vectors, and indexes on disk";
-            case FormatLevel.DATA_SAFETY -> "drop records and the erasure of rows";
-            case FormatLevel.LOKI -> "alert rules in LogQL, and ids of Loki entries";
-            case FormatLevel.RESHARDING -> "resharding and changes of the replication factor";
-            case FormatLevel.ROW_CHANGES ->
-                    "row updates, typed filters, IDF weights, aliases and collection properties";
-            default -> "text search, attached vectors, blobs and paged reads";
-        };
+                        .formatted(process, level.description(), level.release()));
     }
 
     private static LynseException unavailable(String reason) {

@@ -36,7 +36,7 @@ final class FormatPolicy {
      * @param formatLevel returns the last level that the member at a URI has reported
      */
     static Verdict decide(
-            int required,
+            FormatLevel required,
             Iterable<ShardGroupImage> groups,
             Set<ShardGroupId> targets,
             boolean confirmed,
@@ -46,7 +46,7 @@ final class FormatPolicy {
             if (confirmed && !targets.contains(group.id())) continue;
             for (MemberImage member : group.members()) {
                 Optional<Integer> level = formatLevel.apply(member.uri());
-                if (level.isPresent() && level.get() < required) {
+                if (level.isPresent() && level.get() < required.number()) {
                     return new Verdict.Outdated(group.id(), member.uri());
                 }
                 if (level.isEmpty() && !confirmed)
@@ -61,14 +61,16 @@ final class FormatPolicy {
      * a read.
      */
     static Optional<String> blocksReads(
-            int required, ShardGroupImage group, Function<String, Optional<Integer>> formatLevel) {
+            FormatLevel required,
+            ShardGroupImage group,
+            Function<String, Optional<Integer>> formatLevel) {
         boolean allOutdated =
                 group.activeMembers().stream()
                         .allMatch(
                                 member ->
                                         formatLevel
                                                 .apply(member.uri())
-                                                .filter(level -> level < required)
+                                                .filter(level -> level < required.number())
                                                 .isPresent());
         return allOutdated ? Optional.of(group.primary().uri()) : Optional.empty();
     }

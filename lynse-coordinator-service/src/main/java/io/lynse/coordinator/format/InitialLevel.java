@@ -40,6 +40,6 @@ public final class InitialLevel implements IntSupplier {
         }
         // The metadata cannot record the level of log streams.
         int level = survey.commonLevel();
-        return level < FormatLevel.ATTACHMENTS ? FormatLevel.VECTORS : level;
+        return level < FormatLevel.ATTACHMENTS.number() ? FormatLevel.VECTORS.number() : level;
     }
 }

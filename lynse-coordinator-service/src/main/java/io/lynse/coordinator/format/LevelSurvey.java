@@ -80,7 +80,7 @@ public record LevelSurvey(SortedMap<String, OptionalInt> levels) {
     /** Returns the highest level that this build and every node are known to support. */
     int commonLevel() {
         return levels.values().stream()
-                .mapToInt(level -> level.orElse(FormatLevel.VECTORS))
-                .reduce(FormatLevel.CURRENT, Math::min);
+                .mapToInt(level -> level.orElse(FormatLevel.VECTORS.number()))
+                .reduce(FormatLevel.CURRENT.number(), Math::min);
     }
 }

@@ -179,7 +179,7 @@ final class CoordinatorLiveness {
         // until the level is recorded.
         if (isLeader
                 && registration(self)
-                        .filter(me -> me.formatLevel() >= FormatLevel.CURRENT)
+                        .filter(me -> me.formatLevel() >= FormatLevel.CURRENT.number())
                         .isPresent()) {
             return false;
         }
@@ -200,7 +200,7 @@ final class CoordinatorLiveness {
     }
 
     private boolean mayAnnounceRarely(Tracked own) {
-        return own.coordinator.formatLevel() >= FormatLevel.CURRENT
+        return own.coordinator.formatLevel() >= FormatLevel.CURRENT.number()
                 && tracked.values().stream().allMatch(this::respondsToPolls);
     }
 

@@ -117,8 +117,8 @@ public final class LeaderCommands {
      */
     private void skipIdsOnce(LeaseEpoch lease, Deadline deadline) {
         ClusterImage image = authority.image();
-        if (lease.value() == lastLeaseWithSkip || image.formatLevel() < FormatLevel.DATA_SAFETY)
-            return;
+        if (lease.value() == lastLeaseWithSkip
+                || image.formatLevel() < FormatLevel.DATA_SAFETY.number()) return;
         authority.propose(
                 new Command.UnderLease(lease, randomSkip(image.nextCollectionId())), deadline);
         lastLeaseWithSkip = lease.value();

@@ -267,7 +267,8 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         }
         boolean isLeader = core.heldLease(now).isPresent();
         if (liveness.tryAnnounce(now, isLeader)) {
-            return Optional.of(new Command.AnnounceCoordinator(self, uri, FormatLevel.CURRENT));
+            return Optional.of(
+                    new Command.AnnounceCoordinator(self, uri, FormatLevel.CURRENT.number()));
         }
         if (isLeader) return core.nextCommand(now).or(() -> liveness.retireInactiveCommand(now));
         // Dead processes may fill all coordinator slots, and then there is no leader to remove

@@ -222,8 +222,8 @@ public final class OwnerSupervisor implements AutoCloseable {
             try {
                 OwnerClient owner = clients.apply(node);
                 // Release 0.2.0 would take the request to leave for a request to join.
-                if (owner.formatLevel(Deadline.after(CALL_TIMEOUT)) < FormatLevel.CLUSTER_SETTINGS)
-                    continue;
+                if (owner.formatLevel(Deadline.after(CALL_TIMEOUT))
+                        < FormatLevel.CLUSTER_SETTINGS.number()) continue;
                 ClusterImage logged = owner.readLogged(Deadline.after(CALL_TIMEOUT)).image();
                 if (logged != null && current.supersedes(logged, result.states().values())) {
                     owner.leave(group, Deadline.after(CALL_TIMEOUT));

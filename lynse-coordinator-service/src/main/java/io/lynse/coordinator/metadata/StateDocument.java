@@ -72,7 +72,8 @@ public final class StateDocument {
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = withoutCollections(image);
-        if (image.formatLevel() > FormatLevel.VECTORS) document.put("version", VERSION_WITH_LEVEL);
+        if (image.formatLevel() > FormatLevel.VECTORS.number())
+            document.put("version", VERSION_WITH_LEVEL);
         if (image.labelRoutingFromMillis() != 0)
             document.put("label_routing_from_millis", image.labelRoutingFromMillis());
         if (image.recordsDrops())
@@ -130,7 +131,7 @@ public final class StateDocument {
         var document = new TreeMap<String, @Nullable Object>();
         document.put("format", FORMAT);
         document.put("version", VERSION);
-        if (image.formatLevel() > FormatLevel.VECTORS)
+        if (image.formatLevel() > FormatLevel.VECTORS.number())
             document.put("format_level", image.formatLevel());
         document.put("cluster_id", image.clusterId());
         document.put("meta_epoch", image.metaEpoch());
@@ -213,14 +214,14 @@ public final class StateDocument {
     }
 
     private static boolean isRecordable(int level) {
-        return level >= FormatLevel.ATTACHMENTS && level <= FormatLevel.CURRENT;
+        return level >= FormatLevel.ATTACHMENTS.number() && level <= FormatLevel.CURRENT.number();
     }
 
     /** Returns whether a newer release wrote the document. */
     static boolean isNewer(JsonNode document) {
         return document.path("format").asString("").equals(FORMAT)
                 && (document.path("version").asInt(0) > VERSION_WITH_LEVEL
-                        || document.path("format_level").asInt(0) > FormatLevel.CURRENT);
+                        || document.path("format_level").asInt(0) > FormatLevel.CURRENT.number());
     }
 
     /**

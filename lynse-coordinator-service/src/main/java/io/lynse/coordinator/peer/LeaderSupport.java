@@ -46,19 +46,19 @@ public final class LeaderSupport {
                 .anyMatch(
                         each ->
                                 each.process().equals(image.lease().holder())
-                                        && each.formatLevel() >= FormatLevel.CURRENT);
+                                        && each.formatLevel() >= FormatLevel.CURRENT.number());
     }
 
-    static void require(ClusterImage image, int level, String feature) {
+    static void require(ClusterImage image, FormatLevel level, String feature) {
         LeaseImage.Holder leader = image.lease().holder();
         if (leader != null
-                && image.formatLevel() < level
+                && image.formatLevel() < level.number()
                 && !image.coordinators().containsKey(leader)) {
             throw unsupported(feature, "the leading coordinator has not reported its version yet");
         }
         String outdated =
                 image.coordinators().values().stream()
-                        .filter(each -> each.formatLevel() < level)
+                        .filter(each -> each.formatLevel() < level.number())
                         .map(
                                 each ->
                                         "the coordinator "

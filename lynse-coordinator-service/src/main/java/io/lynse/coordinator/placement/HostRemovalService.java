@@ -118,7 +118,7 @@ public final class HostRemovalService {
     private boolean restartsWithoutSeed(HostImage host, Deadline deadline) {
         try {
             return shards.at(host.uri()).owner().formatLevel(deadline.atMost(CALL_TIMEOUT))
-                    >= FormatLevel.CLUSTER_SETTINGS;
+                    >= FormatLevel.CLUSTER_SETTINGS.number();
         } catch (LynseException unknown) {
             return false;
         }

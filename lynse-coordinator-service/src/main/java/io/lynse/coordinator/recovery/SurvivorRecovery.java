@@ -202,7 +202,8 @@ public final class SurvivorRecovery {
             return new HostFinding.Lost("it belongs to cluster " + status.clusterId());
         try {
             OwnerClient owner = clients.at(uri).owner();
-            if (owner.formatLevel(Deadline.after(CALL_TIMEOUT)) < FormatLevel.CLUSTER_SETTINGS) {
+            if (owner.formatLevel(Deadline.after(CALL_TIMEOUT))
+                    < FormatLevel.CLUSTER_SETTINGS.number()) {
                 return new HostFinding.Unusable(
                         "runs a version without this recovery. Upgrade the node, and keep its"
                                 + " data_dir");

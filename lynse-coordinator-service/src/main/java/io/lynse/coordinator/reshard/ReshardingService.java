@@ -189,10 +189,10 @@ public final class ReshardingService {
 
     /** Unlike the gate, this check records nothing. An older member cannot report its storage. */
     private void requireUpgradedMembers(ClusterImage image) {
-        int level = FormatLevel.RESHARDING;
+        FormatLevel level = FormatLevel.RESHARDING;
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
-                if (health.formatLevel(member.uri()).orElse(level) < level)
+                if (health.formatLevel(member.uri()).orElse(level.number()) < level.number())
                     throw FormatGate.outdated(level, group.id(), member.uri());
             }
         }

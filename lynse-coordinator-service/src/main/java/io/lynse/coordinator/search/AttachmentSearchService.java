@@ -291,7 +291,7 @@ public final class AttachmentSearchService {
         }
 
         <T> GroupResponses<T> on(
-                List<ShardGroupId> targets, int level, GroupCalls.ReadAttempt<T> attempt) {
+                List<ShardGroupId> targets, FormatLevel level, GroupCalls.ReadAttempt<T> attempt) {
             var results =
                     groups.inParallel(
                             targets,

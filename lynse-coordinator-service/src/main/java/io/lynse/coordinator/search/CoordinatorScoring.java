@@ -73,8 +73,8 @@ final class CoordinatorScoring {
     static boolean supports(ScoreRequest request) {
         Condition where = request.where();
         if (where != null
-                && (request.candidates() != null || where.formatLevel() >= FormatLevel.SCORERS))
-            return false;
+                && (request.candidates() != null
+                        || where.formatLevel().isAtLeast(FormatLevel.SCORERS))) return false;
         return request.scorer() instanceof Scorer.Shuffle
                 || (request.scorer() instanceof VectorScorer scorer
                         && !(scorer.vectors().getFirst() instanceof QueryVector.Multi));

@@ -169,7 +169,7 @@ public final class PageService {
     }
 
     private void requireFilterLevel(CollectionImage collection, RowScope scope) {
-        int level = Condition.formatLevel(FormatLevel.ATTACHMENTS, scope.where());
+        FormatLevel level = Condition.formatLevel(FormatLevel.ATTACHMENTS, scope.where());
         for (ShardGroupId group : collection.table().groups()) gate.requireForReads(level, group);
     }
 

@@ -97,7 +97,7 @@ public final class ValueService {
             ReadContext context,
             Deadline deadline,
             GroupCalls.ReadAttempt<List<T>> attempt) {
-        int level = Condition.formatLevel(FormatLevel.ROW_CHANGES, where);
+        FormatLevel level = Condition.formatLevel(FormatLevel.ROW_CHANGES, where);
         List<List<T>> results =
                 groups.allOrThrow(
                         collection.table().groups(),

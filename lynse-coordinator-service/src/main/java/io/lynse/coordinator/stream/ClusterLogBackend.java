@@ -241,7 +241,7 @@ public final class ClusterLogBackend
     public boolean allNodesRotate() {
         ClusterImage image = authority.image();
         return image.coordinators().values().stream()
-                        .allMatch(each -> each.formatLevel() >= FormatLevel.RESHARDING)
+                        .allMatch(each -> each.formatLevel() >= FormatLevel.RESHARDING.number())
                 && image.groups().keySet().stream()
                         .noneMatch(group -> gate.hasOutdatedMember(FormatLevel.RESHARDING, group));
     }

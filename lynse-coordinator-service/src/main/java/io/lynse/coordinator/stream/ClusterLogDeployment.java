@@ -47,7 +47,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     private static final Duration RESTART_TIME = Duration.ofMinutes(10);
 
     /** The first level whose processes keep the settings and report their own. */
-    private static final int LEVEL = FormatLevel.CLUSTER_SETTINGS;
+    private static final int LEVEL = FormatLevel.CLUSTER_SETTINGS.number();
 
     private record SeenNodes(List<String> names, Deadline confirmed, Deadline settled) {
         SeenNodes(List<String> names) {
@@ -187,7 +187,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     @Override
     public boolean isReadyForSlices() {
         ClusterImage image = authority.image();
-        return image.formatLevel() >= FormatLevel.RESHARDING
+        return image.formatLevel() >= FormatLevel.RESHARDING.number()
                 && backend.allNodesRotate()
                 && image.groups().values().stream()
                         .flatMap(group -> group.members().stream())

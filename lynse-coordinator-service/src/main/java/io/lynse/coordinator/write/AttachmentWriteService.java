@@ -244,7 +244,7 @@ public final class AttachmentWriteService {
 
     /** Splits the ids by group, and checks that each of those groups supports the entries. */
     private List<RowPartition.Part> partition(
-            CollectionImage collection, Ids ids, int level, Deadline deadline) {
+            CollectionImage collection, Ids ids, FormatLevel level, Deadline deadline) {
         List<RowPartition.Part> parts = RowPartition.of(collection, ids);
         gate.requireForEntries(
                 level,

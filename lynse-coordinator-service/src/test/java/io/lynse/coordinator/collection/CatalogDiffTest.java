@@ -177,7 +177,9 @@ class CatalogDiffTest {
                         info(7, "old", null, null));
         assertThat(CatalogDiff.between(IMAGE, SG0, actual))
                 .isEqualTo(new Comparison.MetadataIsOlder(List.of(reused)));
-        assertThat(CatalogDiff.between(IMAGE.withFormatLevel(FormatLevel.PACKS), SG0, actual))
+        assertThat(
+                        CatalogDiff.between(
+                                IMAGE.withFormatLevel(FormatLevel.PACKS.number()), SG0, actual))
                 .isEqualTo(
                         new Comparison.Differs(
                                 List.of(
@@ -191,7 +193,7 @@ class CatalogDiffTest {
     void onlyARecordedDropDeletesAShardAfterTheFinalization() {
         ClusterImage image =
                 apply(
-                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY),
+                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY.number()),
                         new Command.DropDatabase("db"));
         GroupCatalog actual = catalog(List.of("db"), more(), info(7, "unknown", null, null));
         assertThat(CatalogDiff.between(image, SG0, actual))
@@ -201,7 +203,11 @@ class CatalogDiffTest {
     @Test
     void anUnknownShardBlocksOnlyTheCollectionWithItsName() {
         GroupCatalog actual = catalog(List.of("db"), info(12, "docs", null, null));
-        assertThat(CatalogDiff.between(IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY), SG0, actual))
+        assertThat(
+                        CatalogDiff.between(
+                                IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY.number()),
+                                SG0,
+                                actual))
                 .isEqualTo(new Comparison.Differs(List.of(create(MORE))));
     }
 
@@ -238,7 +244,8 @@ class CatalogDiffTest {
         var field =
                 new VectorField(
                         "f", 2, ElementType.FLOAT32, IndexMode.DEFAULT, IndexParameters.NONE);
-        ClusterImage image = apply(IMAGE, new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE));
+        ClusterImage image =
+                apply(IMAGE, new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE.number()));
         image = apply(image, new Command.CreateVectorField(id, field));
         image = apply(image, new Command.ChangeProperties(id, RemovedVectors.main().removal()));
         var actual =

@@ -79,7 +79,7 @@ class ClusterAliasesIT extends TwoGroupTestBase {
         assertThatError(() -> cluster.authority.propose(create, deadline()))
                 .isInstanceOf(LynseError.Conflict.class);
         cluster.authority.propose(
-                new Command.RaiseFormatLevel(FormatLevel.ROW_CHANGES), deadline());
+                new Command.RaiseFormatLevel(FormatLevel.ROW_CHANGES.number()), deadline());
         cluster.authority.propose(create, deadline());
         for (Command rejected :
                 List.of(

@@ -189,7 +189,9 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
                         () ->
                                 cluster.health
                                         .formatLevel(uri)
-                                        .equals(Optional.of(FormatLevel.CLUSTER_SETTINGS)));
+                                        .equals(
+                                                Optional.of(
+                                                        FormatLevel.CLUSTER_SETTINGS.number())));
 
         assertThatError(() -> searchIdf(ReadContext.defaults()))
                 .isInstanceOfSatisfying(
@@ -326,7 +328,7 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
                         () ->
                                 cluster.health
                                         .formatLevel(uri)
-                                        .equals(Optional.of(FormatLevel.STREAMS)));
+                                        .equals(Optional.of(FormatLevel.STREAMS.number())));
         for (Runnable call :
                 List.<Runnable>of(
                         this::createField,
@@ -376,7 +378,9 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
 
         var gate =
                 new FormatGate(
-                        cluster.authority, cluster.health, (_, _) -> FormatLevel.ATTACHMENTS);
+                        cluster.authority,
+                        cluster.health,
+                        (_, _) -> FormatLevel.ATTACHMENTS.number());
         cluster.backend(cluster.authority, cluster.groups, gate, 0)
                 .vectorFields()
                 .createVectorField(DOCS, IMAGE, deadline());
@@ -386,10 +390,15 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
     @Test
     void theFirstEntryRecordsTheLevelForCoordinatorsThatHaveSeenNoMember() {
         writeBlob(backend, "a");
-        await().until(() -> cluster.authority.image().formatLevel() == FormatLevel.ATTACHMENTS);
+        await().until(
+                        () ->
+                                cluster.authority.image().formatLevel()
+                                        == FormatLevel.ATTACHMENTS.number());
         var gate =
                 new FormatGate(
-                        cluster.authority, new ClusterHealth(), (_, _) -> FormatLevel.VECTORS);
+                        cluster.authority,
+                        new ClusterHealth(),
+                        (_, _) -> FormatLevel.VECTORS.number());
         Backend restarted = cluster.backend(cluster.authority, cluster.groups, gate, 0);
         assertThat(restarted.blobs().deleteBlob(DOCS, "a", deadline())).isTrue();
     }
@@ -402,7 +411,7 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
         var groups = cluster.authority.image().groups().keySet();
         for (var group : groups)
             await().until(() -> !gate.hasOutdatedMember(FormatLevel.CURRENT, group));
-        for (int level :
+        for (FormatLevel level :
                 List.of(FormatLevel.PACKS, FormatLevel.VECTOR_STORAGE, FormatLevel.CURRENT)) {
             assertThatError(() -> gate.requireEverywhere(level, deadline()))
                     .isInstanceOf(LynseError.Conflict.class);

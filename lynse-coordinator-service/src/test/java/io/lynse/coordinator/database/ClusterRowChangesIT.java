@@ -62,7 +62,8 @@ class ClusterRowChangesIT extends TwoGroupTestBase {
         }
 
         assertThat(cluster.a.writeIds().size() + cluster.b.writeIds().size()).isEqualTo(entries);
-        assertThat(cluster.authority.image().formatLevel()).isLessThan(FormatLevel.ROW_CHANGES);
+        assertThat(cluster.authority.image().formatLevel())
+                .isLessThan(FormatLevel.ROW_CHANGES.number());
         assertThat(add(Ids.range(ROWS, ROWS), vectors(ROWS)).size()).isEqualTo(ROWS);
     }
 
@@ -105,7 +106,7 @@ class ClusterRowChangesIT extends TwoGroupTestBase {
                         () ->
                                 cluster.health
                                         .formatLevel(upgraded)
-                                        .equals(Optional.of(FormatLevel.ROW_CHANGES)));
+                                        .equals(Optional.of(FormatLevel.ROW_CHANGES.number())));
         return cluster.authority.image().group(FakeCluster.SG1).primary().uri();
     }
 

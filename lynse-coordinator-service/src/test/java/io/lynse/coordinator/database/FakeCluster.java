@@ -133,7 +133,7 @@ final class FakeCluster implements AutoCloseable {
 
     /** Returns a gate to which every metadata owner that is not a member reports an old version. */
     FormatGate gate(MetadataAuthority metadata) {
-        return new FormatGate(metadata, health, (_, _) -> FormatLevel.VECTORS);
+        return new FormatGate(metadata, health, (_, _) -> FormatLevel.VECTORS.number());
     }
 
     Backend backend(

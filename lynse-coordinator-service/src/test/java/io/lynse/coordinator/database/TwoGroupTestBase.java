@@ -99,8 +99,8 @@ abstract class TwoGroupTestBase {
         awaitLevel(FakeCluster.SG1, FormatLevel.ROW_CHANGES);
     }
 
-    void awaitLevel(ShardGroupId group, int level) {
+    void awaitLevel(ShardGroupId group, FormatLevel level) {
         String uri = cluster.authority.image().group(group).primary().uri();
-        await().until(() -> cluster.health.formatLevel(uri).equals(Optional.of(level)));
+        await().until(() -> cluster.health.formatLevel(uri).equals(Optional.of(level.number())));
     }
 }

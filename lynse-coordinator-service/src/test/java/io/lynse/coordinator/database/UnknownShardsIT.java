@@ -41,7 +41,8 @@ class UnknownShardsIT extends TwoGroupTestBase {
 
     @Test
     void aDiscardSkipsTheIdsThatFollowTheShard() {
-        var metadata = new InMemoryAuthority(dropped().withFormatLevel(FormatLevel.DATA_SAFETY));
+        var metadata =
+                new InMemoryAuthority(dropped().withFormatLevel(FormatLevel.DATA_SAFETY.number()));
 
         assertThat(monitor(metadata).discard(FakeCluster.SG0, ID, true, deadline()))
                 .isEqualTo(DOCS);
@@ -70,7 +71,7 @@ class UnknownShardsIT extends TwoGroupTestBase {
                         new InMemoryAuthority(
                                 metadataWith(resharded())
                                         .image()
-                                        .withFormatLevel(FormatLevel.DATA_SAFETY)));
+                                        .withFormatLevel(FormatLevel.DATA_SAFETY.number())));
 
         assertThatError(() -> monitor.discard(FakeCluster.SG0, ID, true, deadline()))
                 .isInstanceOf(LynseError.NotFound.class);

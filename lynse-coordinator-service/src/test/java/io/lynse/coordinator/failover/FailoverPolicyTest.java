@@ -591,7 +591,7 @@ class FailoverPolicyTest {
                         0,
                         new Epoch(7),
                         false,
-                        FormatLevel.STREAMS,
+                        FormatLevel.STREAMS.number(),
                         false,
                         null,
                         List.of(),

@@ -20,8 +20,8 @@ import java.util.Set;
 class FormatPolicyTest {
     private static final ShardGroupImage FIRST = group("sg0", "a");
     private static final ShardGroupImage SECOND = group("sg1", "b");
-    private static final int OLD = FormatLevel.VECTORS;
-    private static final int CURRENT = FormatLevel.STREAMS;
+    private static final int OLD = FormatLevel.VECTORS.number();
+    private static final int CURRENT = FormatLevel.STREAMS.number();
 
     private static ShardGroupImage group(String name, String primary) {
         return new ShardGroupImage(
@@ -36,7 +36,7 @@ class FormatPolicyTest {
     private static Verdict decide(
             ShardGroupImage target, boolean confirmed, Map<String, Integer> levels) {
         return FormatPolicy.decide(
-                CURRENT,
+                FormatLevel.STREAMS,
                 List.of(FIRST, SECOND),
                 Set.of(target.id()),
                 confirmed,
@@ -63,8 +63,11 @@ class FormatPolicyTest {
 
     @Test
     void aReadIsRefusedOnlyIfEveryInSyncMemberIsKnownToBeOutdated() {
-        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.of(OLD))).contains("a");
-        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.of(CURRENT))).isEmpty();
-        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.empty())).isEmpty();
+        assertThat(FormatPolicy.blocksReads(FormatLevel.STREAMS, FIRST, _ -> Optional.of(OLD)))
+                .contains("a");
+        assertThat(FormatPolicy.blocksReads(FormatLevel.STREAMS, FIRST, _ -> Optional.of(CURRENT)))
+                .isEmpty();
+        assertThat(FormatPolicy.blocksReads(FormatLevel.STREAMS, FIRST, _ -> Optional.empty()))
+                .isEmpty();
     }
 }

@@ -15,15 +15,18 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 class LevelSurveyTest {
-    private static final OptionalInt CURRENT = OptionalInt.of(FormatLevel.CURRENT);
-    private static final OptionalInt OLDER = OptionalInt.of(FormatLevel.RESHARDING);
+    private static final OptionalInt CURRENT = OptionalInt.of(FormatLevel.CURRENT.number());
+    private static final OptionalInt OLDER = OptionalInt.of(FormatLevel.RESHARDING.number());
     private static final OptionalInt DOWN = OptionalInt.empty();
 
     @Test
     void aRefusalNamesEveryOutdatedOrUnreachableProcess() {
         var older =
                 new CoordinatorImage(
-                        new LeaseImage.Holder("c", "x"), "http://c:1", 1, FormatLevel.RESHARDING);
+                        new LeaseImage.Holder("c", "x"),
+                        "http://c:1",
+                        1,
+                        FormatLevel.RESHARDING.number());
         assertThat(
                         ClusterUpgrade.obstacle(survey(CURRENT, OLDER, OLDER, DOWN), List.of(older))
                                 .orElseThrow()
@@ -36,9 +39,9 @@ class LevelSurveyTest {
     @Test
     void aNewClusterStartsAtTheLevelOfItsOldestNode() {
         assertThat(new InitialLevel(() -> survey(CURRENT, CURRENT)).getAsInt())
-                .isEqualTo(FormatLevel.CURRENT);
+                .isEqualTo(FormatLevel.CURRENT.number());
         assertThat(new InitialLevel(() -> survey(CURRENT, OLDER)).getAsInt())
-                .isEqualTo(FormatLevel.RESHARDING);
+                .isEqualTo(FormatLevel.RESHARDING.number());
     }
 
     @Test
@@ -46,7 +49,7 @@ class LevelSurveyTest {
         var level = new InitialLevel(() -> survey(CURRENT, DOWN));
         for (int i = 0; i < InitialLevel.RETRIES_MAX; i++)
             assertThatThrownBy(level::getAsInt).isInstanceOf(LynseException.class);
-        assertThat(level.getAsInt()).isEqualTo(FormatLevel.VECTORS);
+        assertThat(level.getAsInt()).isEqualTo(FormatLevel.VECTORS.number());
     }
 
     private static LevelSurvey survey(OptionalInt... levels) {

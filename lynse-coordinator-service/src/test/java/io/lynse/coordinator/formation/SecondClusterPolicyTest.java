@@ -22,7 +22,7 @@ class SecondClusterPolicyTest {
     private static final ClusterImage EMPTY =
             ClusterImage.initial(
                             "two", 16, 2, 3, List.of("a:9400"), List.of(FakeSeed.host("a").image()))
-                    .withFormatLevel(FormatLevel.CURRENT);
+                    .withFormatLevel(FormatLevel.CURRENT.number());
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({

@@ -158,7 +158,7 @@ class NodeStatusTest {
                         0,
                         Epoch.NONE,
                         false,
-                        FormatLevel.STREAMS,
+                        FormatLevel.STREAMS.number(),
                         false,
                         null,
                         List.of(),

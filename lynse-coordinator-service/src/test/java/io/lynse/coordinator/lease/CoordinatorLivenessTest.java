@@ -193,7 +193,7 @@ class CoordinatorLivenessTest {
                                         process,
                                         "http://" + process.coordinator() + ":1",
                                         times,
-                                        FormatLevel.CURRENT)));
+                                        FormatLevel.CURRENT.number())));
         liveness.observe(image, now);
     }
 

@@ -64,7 +64,7 @@ class LeaseElectorTest {
         assertThat(metadata.commands())
                 .containsExactly(
                         new Command.AnnounceCoordinator(
-                                holder("c1", "x"), "http://c1:1", FormatLevel.CURRENT),
+                                holder("c1", "x"), "http://c1:1", FormatLevel.CURRENT.number()),
                         new Command.AcquireLease(holder("c1", "x"), LeaseEpoch.NONE, 0));
         assertThat(c1.heldLease()).contains(FIRST);
         assertThat(c1.status().role()).isEqualTo(CoordinatorRole.SINGLE);

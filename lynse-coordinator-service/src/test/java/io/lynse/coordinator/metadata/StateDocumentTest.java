@@ -104,7 +104,7 @@ class StateDocumentTest {
                         mode,
                         IndexParameters.of(mode, Map.of("m", 8)));
         ClusterImage image =
-                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS))
+                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS.number()))
                         .apply(
                                 new MetadataRecord.VectorFieldSet(
                                         IMAGE.collections().firstEntry().getValue().id(), field));
@@ -115,13 +115,16 @@ class StateDocumentTest {
 
     @Test
     void theStartOfTheRoutingByLabelsIsSetOnceAndRoundTrips() {
-        ClusterImage older = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY);
+        ClusterImage older = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY.number());
         ClusterImage image =
-                older.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT, 7));
+                older.apply(
+                        new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT.number(), 7));
         ClusterImage later =
-                image.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT + 1, 9));
+                image.apply(
+                        new MetadataRecord.FormatLevelRaised(
+                                FormatLevel.LOG_LAYOUT.number() + 1, 9));
 
-        assertThat(IMAGE.withFormatLevel(FormatLevel.LOG_LAYOUT).labelRouting())
+        assertThat(IMAGE.withFormatLevel(FormatLevel.LOG_LAYOUT.number()).labelRouting())
                 .isEqualTo(LabelRouting.ALWAYS);
         assertThat(older.labelRouting()).isEqualTo(LabelRouting.NEVER);
         assertThat(List.of(image, later, image.recovered()))
@@ -135,7 +138,7 @@ class StateDocumentTest {
     void dropRecordsRoundTrip() {
         var id = IMAGE.collections().firstEntry().getValue().id();
         var drop = new MetadataRecord.CollectionDropped(id);
-        ClusterImage image = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY).apply(drop);
+        ClusterImage image = IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY.number()).apply(drop);
         assertThat(IMAGE.apply(drop).drops().ids()).isEmpty();
         assertThat(image.drops().ids()).containsExactly(id);
         assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
@@ -170,7 +173,7 @@ class StateDocumentTest {
                         CollectionProperties.of(Map.of("a.b", "{\"c\": 1}", "empty", "")),
                         List.of());
         ClusterImage image =
-                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ROW_CHANGES))
+                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ROW_CHANGES.number()))
                         .apply(
                                 new MetadataRecord.PropertiesChanged(
                                         IMAGE.collections().firstEntry().getValue().id(), change));
@@ -186,7 +189,9 @@ class StateDocumentTest {
                         .withRule(audit, new RetentionRule(audit, Duration.ofDays(365), null))
                         .withRule(debug, new RetentionRule(debug, null, 1L << 40));
         ClusterImage image =
-                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LIFECYCLE))
+                IMAGE.apply(
+                                new MetadataRecord.FormatLevelRaised(
+                                        FormatLevel.LOG_LIFECYCLE.number()))
                         .apply(
                                 new MetadataRecord.LogSettingsSet(
                                         settings, new ShardGroupId("sg0"), Lsn.NONE));
@@ -198,7 +203,7 @@ class StateDocumentTest {
     void aliasesRoundTrip() {
         CollectionName target = IMAGE.collections().firstEntry().getValue().name();
         ClusterImage image =
-                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ROW_CHANGES))
+                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ROW_CHANGES.number()))
                         .apply(
                                 new MetadataRecord.AliasesChanged(
                                         new AliasChange(
@@ -237,7 +242,7 @@ class StateDocumentTest {
                 new Generation(
                         new CollectionId(2),
                         BucketTable.striped(List.of(new ShardGroupId("sg1")), 4));
-        return IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING))
+        return IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING.number()))
                 .apply(
                         new MetadataRecord.ReshardingChanged(
                                 source.id(), new Resharding(phase, 1L << 40, source, target)));

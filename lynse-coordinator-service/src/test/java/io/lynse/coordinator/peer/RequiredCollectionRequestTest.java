@@ -1,8 +1,9 @@
 package io.lynse.coordinator.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.error.LynseError;
@@ -64,7 +65,7 @@ class RequiredCollectionRequestTest {
     @Test
     void shardsAreNotForwardedWhileACoordinatorIsOutdated() {
         byte[] withShards = "{\"shards\": 1}".getBytes(UTF_8);
-        ClusterImage outdated = withCoordinator(FormatLevel.CLUSTER_SETTINGS);
+        ClusterImage outdated = withCoordinator(FormatLevel.CLUSTER_SETTINGS.number());
         assertThatThrownBy(
                         () -> RequiredCollectionRequest.requireLeaderSupport(withShards, outdated))
                 .isInstanceOfSatisfying(
@@ -74,7 +75,7 @@ class RequiredCollectionRequestTest {
                                         .isInstanceOf(LynseError.Unavailable.class));
         RequiredCollectionRequest.requireLeaderSupport("{}".getBytes(UTF_8), outdated);
         RequiredCollectionRequest.requireLeaderSupport(
-                withShards, withCoordinator(FormatLevel.ROW_CHANGES));
+                withShards, withCoordinator(FormatLevel.ROW_CHANGES.number()));
     }
 
     private ClusterImage withCoordinator(int level) {

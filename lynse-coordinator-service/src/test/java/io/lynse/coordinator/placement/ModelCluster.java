@@ -159,7 +159,7 @@ final class ModelCluster {
     }
 
     ModelCluster factor(int factor) {
-        return apply(new Command.RaiseFormatLevel(FormatLevel.RESHARDING))
+        return apply(new Command.RaiseFormatLevel(FormatLevel.RESHARDING.number()))
                 .apply(
                         new Command.SetReplicationFactor(
                                 view().topology().replicationFactor(), factor));

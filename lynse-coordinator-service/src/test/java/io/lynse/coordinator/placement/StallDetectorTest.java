@@ -65,7 +65,7 @@ class StallDetectorTest {
                         0,
                         Epoch.NONE,
                         false,
-                        FormatLevel.STREAMS,
+                        FormatLevel.STREAMS.number(),
                         false,
                         null,
                         List.of(),

@@ -167,7 +167,7 @@ class SurvivorPlanTest {
 
         SurvivorPlan plan =
                 plan(
-                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY),
+                        IMAGE.withFormatLevel(FormatLevel.DATA_SAFETY.number()),
                         LOST,
                         LOST,
                         survivor("c", log));

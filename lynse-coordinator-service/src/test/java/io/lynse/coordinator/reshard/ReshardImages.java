@@ -73,7 +73,7 @@ public record ReshardImages(ClusterImage image) {
 
     private static ReshardImages prepared(ClusterImage empty) {
         return new ReshardImages(empty)
-                .after(new Command.RaiseFormatLevel(FormatLevel.RESHARDING))
+                .after(new Command.RaiseFormatLevel(FormatLevel.RESHARDING.number()))
                 .after(new Command.CreateDatabase("db"));
     }
 

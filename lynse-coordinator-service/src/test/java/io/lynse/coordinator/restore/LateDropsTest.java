@@ -34,7 +34,7 @@ class LateDropsTest {
     private final CollectionImage definition = created.collection("rows");
     private final ClusterImage dropped =
             created.image()
-                    .withFormatLevel(FormatLevel.DATA_SAFETY)
+                    .withFormatLevel(FormatLevel.DATA_SAFETY.number())
                     .apply(new MetadataRecord.CollectionDropped(OLD));
 
     @Test

@@ -52,7 +52,7 @@ class RestoredCatalogTest {
                                 new CollectionName("db", "docs"),
                                 new CollectionSpec(2, ElementType.FLOAT32, null),
                                 null),
-                        new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS),
+                        new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS.number()),
                         new Command.CreateVectorField(known, field("audio")))) {
             authority.propose(command, Deadline.after(Duration.ofMinutes(1)));
         }
@@ -71,7 +71,7 @@ class RestoredCatalogTest {
 
         // The image has removed one field, and the group another.
         authority.propose(
-                new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE),
+                new Command.RaiseFormatLevel(FormatLevel.VECTOR_STORAGE.number()),
                 Deadline.after(Duration.ofMinutes(1)));
         authority.propose(
                 new Command.ChangeProperties(known, RemovedVectors.field("image").removal()),

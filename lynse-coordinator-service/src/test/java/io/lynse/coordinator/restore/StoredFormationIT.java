@@ -44,7 +44,7 @@ class StoredFormationIT {
                         CLUSTER,
                         ConfiguredStore.of(new DirectoryObjectStore(root)),
                         NO_RESTORE,
-                        () -> FormatLevel.CURRENT);
+                        () -> FormatLevel.CURRENT.number());
         assertThat(formation.create(UUID.randomUUID()).groups()).hasSize(1);
         Files.delete(root);
         assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
@@ -70,7 +70,7 @@ class StoredFormationIT {
                         CLUSTER,
                         ConfiguredStore.of(unreachable),
                         NO_RESTORE,
-                        () -> FormatLevel.CURRENT);
+                        () -> FormatLevel.CURRENT.number());
         assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
@@ -90,7 +90,7 @@ class StoredFormationIT {
                             CLUSTER,
                             store,
                             new RestoreSettings(true, "", false),
-                            () -> FormatLevel.CURRENT);
+                            () -> FormatLevel.CURRENT.number());
             assertThatThrownBy(formation::verify)
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("--restore-from-bucket");

@@ -40,7 +40,7 @@ class GenerationWriteTest {
             apply(
                     ClusterImage.initial(
                             "cluster", 64, Durability.DEFAULT, List.of(group(0), group(1))),
-                    new Command.RaiseFormatLevel(FormatLevel.RESHARDING),
+                    new Command.RaiseFormatLevel(FormatLevel.RESHARDING.number()),
                     new Command.CreateDatabase("db"),
                     DECLARE);
     private static final ClusterImage SEALING = advance(start(BEFORE, 1), Phase.SEALING);

@@ -96,7 +96,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     private Fault fault = Fault.NONE;
     private final FakeMembership membership;
     private final FakeReads reads;
-    private int formatLevel = FormatLevel.ATTACHMENTS;
+    private int formatLevel = FormatLevel.ATTACHMENTS.number();
     private long largestCollection;
     private DataIntegrity dataIntegrity = DataIntegrity.INTACT;
     private IndexReport index = IndexReport.getDefaultInstance();
@@ -190,8 +190,8 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     }
 
     /** Sets the format level that probes report. */
-    public synchronized void reportFormatLevel(int level) {
-        formatLevel = level;
+    public synchronized void reportFormatLevel(FormatLevel level) {
+        formatLevel = level.number();
     }
 
     public synchronized List<VectorField> vectorFields(CollectionId id) {

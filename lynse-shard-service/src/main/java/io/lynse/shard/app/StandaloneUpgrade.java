@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Finalizes the upgrade of a standalone node with a marker in its data directory. */
 final class StandaloneUpgrade implements Upgrade {
     /** The catalog does not track all formats up to this level, so they count as used. */
-    private static final int LEVEL_MIN = FormatLevel.RESHARDING;
+    private static final int LEVEL_MIN = FormatLevel.RESHARDING.number();
 
     private final Engine engine;
     private final NodeMembership membership;
@@ -30,17 +30,18 @@ final class StandaloneUpgrade implements Upgrade {
     public Optional<UpgradeStatus> status() {
         if (membership.state().persistent().assignment() != null) return Optional.empty();
         int level = Math.max(LEVEL_MIN, membership.finalizedLevel());
-        if (level == FormatLevel.CURRENT) return Optional.of(new UpgradeStatus(level));
+        if (level == FormatLevel.CURRENT.number()) return Optional.of(new UpgradeStatus(level));
         if (membership.isRestoring() || engine.quarantine() != null) return Optional.empty();
-        return Optional.of(new UpgradeStatus(Math.max(level, engine.catalog().formatLevel())));
+        return Optional.of(
+                new UpgradeStatus(Math.max(level, engine.catalog().formatLevel().number())));
     }
 
     @Override
     public synchronized boolean finalizeUpgrade(Deadline deadline) {
         membership.requireStandalone("finalize the upgrade");
-        if (membership.finalizedLevel() == FormatLevel.CURRENT) return false;
-        membership.setFinalizedLevel(FormatLevel.CURRENT);
-        events.add(ClusterEvent.ofFormatLevel(FormatLevel.CURRENT));
+        if (membership.finalizedLevel() == FormatLevel.CURRENT.number()) return false;
+        membership.setFinalizedLevel(FormatLevel.CURRENT.number());
+        events.add(ClusterEvent.ofFormatLevel(FormatLevel.CURRENT.number()));
         return true;
     }
 }

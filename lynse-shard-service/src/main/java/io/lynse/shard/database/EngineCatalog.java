@@ -164,7 +164,7 @@ final class EngineCatalog implements CatalogOperations {
     @Override
     public int enabledFormatLevel() {
         // A restored node has no marker for the level that its data uses.
-        return Math.max(membership.finalizedLevel(), engine.catalog().formatLevel());
+        return Math.max(membership.finalizedLevel(), engine.catalog().formatLevel().number());
     }
 
     @Override

@@ -58,8 +58,8 @@ final class RowWrites implements WriteOperations {
 
     @Override
     public boolean acceptsSequences(CollectionName name) {
-        return membership.finalizedLevel() >= FormatLevel.SCORERS
-                || engine.catalog().formatLevel() >= FormatLevel.SCORERS;
+        return membership.finalizedLevel() >= FormatLevel.SCORERS.number()
+                || engine.catalog().formatLevel().isAtLeast(FormatLevel.SCORERS);
     }
 
     @Override

@@ -108,7 +108,7 @@ public final class StandaloneLogBackend
 
     /** No request asks for content ids, so they must not be what prevents a rollback. */
     private boolean allowsIds(Ingest ingest) {
-        return membership.finalizedLevel() >= FormatLevel.LOKI
+        return membership.finalizedLevel() >= FormatLevel.LOKI.number()
                 || ingest.parts().stream().noneMatch(part -> part.idKind() == IdKind.CONTENT)
                 || shard.streams().usesContentIds();
     }

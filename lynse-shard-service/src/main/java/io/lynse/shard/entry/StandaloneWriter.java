@@ -38,11 +38,11 @@ public final class StandaloneWriter extends EntryWriter {
     /** Even a rejected entry would stay in the log, and prevent a rollback. */
     private void requireEnabledFormat(ParsedEntry entry) {
         if (!(entry.decoded().entry() instanceof VectorOperation operation)) return;
-        int level = operation.formatLevel();
-        if (level <= membership.finalizedLevel()) return;
+        FormatLevel level = operation.formatLevel();
+        if (level.number() <= membership.finalizedLevel()) return;
         membership.requireStandalone();
         // A restored node has no marker for the level that its data uses.
-        FormatLevel.requireEnabled(level, engine.catalog().formatLevel(), "this request");
+        level.requireEnabled(engine.catalog().formatLevel().number(), "this request");
     }
 
     @Override

@@ -784,7 +784,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
                         .setDiskFull(engine.health().isFull())
                         // Each level includes the lower ones, and level 1 requires streams.
-                        .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.CURRENT)
+                        .setFormatLevel(
+                                streams == null
+                                        ? FormatLevel.VECTORS.number()
+                                        : FormatLevel.CURRENT.number())
                         .setHasStreams(streams != null && streams.hasStreams())
                         .setStreamCount(streams == null ? 0 : streams.streamCount())
                         .addAllColdCollections(cold)

@@ -91,7 +91,7 @@ public final class VectorPurger implements AutoCloseable {
     /** Returns whether any purge has advanced. */
     private boolean stepAll() {
         Catalog catalog = engine.catalog();
-        if (catalog.formatLevel() < FormatLevel.VECTOR_STORAGE || membership.isRestoring())
+        if (catalog.formatLevel().isBelow(FormatLevel.VECTOR_STORAGE) || membership.isRestoring())
             return false;
         Fence fence = member.servingFence();
         if (fence == null && membership.state().persistent().assignment() != null) return false;

@@ -13,11 +13,11 @@ import java.nio.file.Path;
  */
 final class FinalizedMarker {
     private final Path directory;
-    private volatile int level = FormatLevel.VECTORS;
+    private volatile int level = FormatLevel.VECTORS.number();
 
     FinalizedMarker(Path directory, boolean isNew) {
         this.directory = directory;
-        for (int each = FormatLevel.PACKS; each <= FormatLevel.CURRENT; each++) {
+        for (int each = FormatLevel.PACKS.number(); each <= FormatLevel.CURRENT.number(); each++) {
             if (isNew || Files.exists(file(each))) level = each;
         }
     }
@@ -29,7 +29,7 @@ final class FinalizedMarker {
     /** Stores the level durably, or throws UncheckedIOException. */
     synchronized void set(int value) {
         // Each release looks for the file of its own level.
-        for (int each = FormatLevel.PACKS; each <= FormatLevel.CURRENT; each++) {
+        for (int each = FormatLevel.PACKS.number(); each <= FormatLevel.CURRENT.number(); each++) {
             if (each <= value) {
                 AtomicFile.write(file(each), new byte[0]);
             } else if (Files.exists(file(each))) {
@@ -41,7 +41,7 @@ final class FinalizedMarker {
 
     /** Stores the level of a new directory. */
     synchronized void persist() {
-        if (level >= FormatLevel.PACKS && !Files.exists(file(level))) set(level);
+        if (level >= FormatLevel.PACKS.number() && !Files.exists(file(level))) set(level);
     }
 
     private Path file(int of) {

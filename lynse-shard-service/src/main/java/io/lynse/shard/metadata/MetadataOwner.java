@@ -520,7 +520,7 @@ public final class MetadataOwner implements AutoCloseable {
     public OwnerReport describe() {
         var out =
                 OwnerReport.newBuilder()
-                        .setFormatLevel(FormatLevel.CURRENT)
+                        .setFormatLevel(FormatLevel.CURRENT.number())
                         .setNodeId(raft.getId().toString())
                         .setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);

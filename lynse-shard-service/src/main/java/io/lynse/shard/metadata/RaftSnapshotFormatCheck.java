@@ -31,7 +31,7 @@ public final class RaftSnapshotFormatCheck {
         try (Stream<Path> files = Files.walk(directory, SNAPSHOT_DEPTH)) {
             for (Path file : files.filter(RaftSnapshotFormatCheck::isRaftSnapshot).toList()) {
                 int level = formatLevel(file);
-                if (level > FormatLevel.CURRENT && !failsChecksum(file)) {
+                if (level > FormatLevel.CURRENT.number() && !failsChecksum(file)) {
                     throw new StorageOpenException(
                             ProductVersion.cannotRead("the cluster metadata " + file, level));
                 }
@@ -53,7 +53,8 @@ public final class RaftSnapshotFormatCheck {
         try {
             return OwnerSnapshot.parseFrom(Files.readAllBytes(file)).getImage().getFormatLevel();
         } catch (InvalidProtocolBufferException corrupt) {
-            return FormatLevel.VECTORS; // Loading the Raft snapshot reports the corruption.
+            // Loading the Raft snapshot reports the corruption.
+            return FormatLevel.VECTORS.number();
         }
     }
 }

@@ -190,7 +190,9 @@ public final class StandaloneRestore implements AutoCloseable {
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
         // A node of an older release may still use the prefix, and could not read packs.
         membership.setFinalizedLevel(
-                manifest != null && manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS);
+                manifest != null && manifest.hasPacks()
+                        ? FormatLevel.PACKS.number()
+                        : FormatLevel.VECTORS.number());
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
         AtomicFile.write(marker(), new byte[0]);
@@ -263,9 +265,9 @@ public final class StandaloneRestore implements AutoCloseable {
      * Data in the new layout proves that its source was finalized. No older release can open it.
      */
     private void adoptFormatLevel() {
-        if (membership.finalizedLevel() < FormatLevel.LOG_LAYOUT
+        if (membership.finalizedLevel() < FormatLevel.LOG_LAYOUT.number()
                 && storage.requireStore().dataset(StreamDataset.class).usesLogLayout())
-            membership.setFinalizedLevel(FormatLevel.LOG_LAYOUT);
+            membership.setFinalizedLevel(FormatLevel.LOG_LAYOUT.number());
     }
 
     /** Describes the running restore, or returns empty if there is none. */

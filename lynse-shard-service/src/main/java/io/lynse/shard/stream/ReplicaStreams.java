@@ -91,7 +91,7 @@ public final class ReplicaStreams {
      */
     public void enableFormats(int level) {
         Store open = engine.storage().storeIfOpen();
-        if (open != null && level >= FormatLevel.LOG_LAYOUT)
+        if (open != null && level >= FormatLevel.LOG_LAYOUT.number())
             open.dataset(StreamDataset.class).enableLogLayout();
     }
 

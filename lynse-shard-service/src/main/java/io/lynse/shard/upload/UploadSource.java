@@ -78,7 +78,7 @@ final class UploadSource implements AutoCloseable {
     /** Returns whether the upgrade that has added packs is finalized. */
     boolean allowsPacks() {
         return assignment() == null
-                ? membership.finalizedLevel() >= FormatLevel.PACKS
+                ? membership.finalizedLevel() >= FormatLevel.PACKS.number()
                 : membership.clusterSupportsPacks();
     }
 

@@ -107,9 +107,9 @@ class NewerDataIT {
     @Test
     void raftSnapshot() throws IOException {
         Path file = Files.createDirectories(directory.resolve("group/sm")).resolve("snapshot.1_20");
-        Files.write(file, raftSnapshot(FormatLevel.CURRENT));
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT.number()));
         RaftSnapshotFormatCheck.requireSupported(directory);
-        Files.write(file, raftSnapshot(FormatLevel.CURRENT + 1));
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT.number() + 1));
 
         assertRefused(() -> RaftSnapshotFormatCheck.requireSupported(directory), file);
     }
@@ -139,9 +139,10 @@ class NewerDataIT {
         Path raftSnapshots = Files.createDirectories(directory.resolve("metadata/group/sm"));
         Path file =
                 Files.write(
-                        raftSnapshots.resolve("snapshot.1_20"), raftSnapshot(FormatLevel.CURRENT));
+                        raftSnapshots.resolve("snapshot.1_20"),
+                        raftSnapshot(FormatLevel.CURRENT.number()));
         MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        Files.write(file, raftSnapshot(FormatLevel.CURRENT + 1));
+        Files.write(file, raftSnapshot(FormatLevel.CURRENT.number() + 1));
 
         assertThatCode(() -> HostDirectory.requireSupported(directory)).doesNotThrowAnyException();
     }

@@ -15,8 +15,7 @@ public record ClusterEvent(
     /** Returns the event for a new format level. The latest level finalizes an upgrade. */
     public static ClusterEvent ofFormatLevel(int level) {
         var status = new UpgradeStatus(level);
-        String effect =
-                " The oldest release that can run is " + status.oldestRelease().version() + ".";
+        String effect = " The oldest release that can run is " + status.oldestRelease() + ".";
         return status.isFinalized()
                 ? new ClusterEvent(
                         EventType.UPGRADE_FINALIZED,

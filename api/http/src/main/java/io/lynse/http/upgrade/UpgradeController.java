@@ -8,7 +8,6 @@ import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.version.FormatLevel;
-import io.lynse.model.version.Release;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,7 @@ public final class UpgradeController {
             audit("done");
             return Envelope.of()
                     .with("changed", changed)
-                    .with("oldest_release", Release.oldestWith(FormatLevel.CURRENT).version());
+                    .with("oldest_release", FormatLevel.CURRENT.release());
         } catch (RuntimeException failed) {
             audit("failed: " + failed.getMessage());
             throw failed;

@@ -2,7 +2,7 @@ package io.lynse.http.upgrade;
 
 import io.lynse.backend.status.Upgrade;
 import io.lynse.backend.status.UpgradeStatus;
-import io.lynse.model.version.Release;
+import io.lynse.model.version.FormatLevel;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -21,11 +21,11 @@ public final class UpgradeMetrics implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("lynse.upgrade.finalized", () -> flag(UpgradeStatus::isFinalized))
                 .register(registry);
-        for (Release release : Release.values()) {
+        for (String release : FormatLevel.releases()) {
             Gauge.builder(
                             "lynse.upgrade.oldest.release",
-                            () -> flag(status -> status.oldestRelease() == release))
-                    .tag("version", release.version())
+                            () -> flag(status -> status.oldestRelease().equals(release)))
+                    .tag("version", release)
                     .register(registry);
         }
     }

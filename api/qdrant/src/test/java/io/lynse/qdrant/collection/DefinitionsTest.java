@@ -2,6 +2,7 @@ package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.attachment.VectorField;
@@ -85,6 +86,6 @@ class DefinitionsTest {
 
     private static CollectionDefinition define(String request) {
         return Definitions.of(
-                parse(CreateCollection.class, request), 0, FormatLevel.VECTOR_STORAGE);
+                parse(CreateCollection.class, request), 0, FormatLevel.VECTOR_STORAGE.number());
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.parse;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.index.IndexMode;
@@ -45,7 +46,7 @@ class DenseIndexTest {
     void settingsSelectTheIndex(String collection, String vector, String expected) {
         var config = Configs.created(parse(CreateCollection.class, collection));
         var params = parse(VectorParams.class, "distance:Dot " + vector);
-        assertThat(text(DenseIndex.of(config, params, FormatLevel.VECTOR_STORAGE)))
+        assertThat(text(DenseIndex.of(config, params, FormatLevel.VECTOR_STORAGE.number())))
                 .isEqualTo(expected);
     }
 
@@ -80,7 +81,7 @@ class DenseIndexTest {
                         DenseIndex.namedBy(request, diff, params),
                         Configs.updated(Configs.DEFAULTS, request),
                         params,
-                        FormatLevel.VECTOR_STORAGE);
+                        FormatLevel.VECTOR_STORAGE.number());
 
         assertThat(text(after)).isEqualTo(expected);
     }

@@ -1,7 +1,6 @@
 package io.lynse.backend.status;
 
 import io.lynse.model.version.FormatLevel;
-import io.lynse.model.version.Release;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,18 +13,18 @@ import java.util.Map;
 public record UpgradeStatus(int formatLevel) {
     /** Returns whether every format of this build is enabled. */
     public boolean isFinalized() {
-        return formatLevel >= FormatLevel.CURRENT;
+        return formatLevel >= FormatLevel.CURRENT.number();
     }
 
-    public Release oldestRelease() {
-        return Release.oldestWith(formatLevel);
+    public String oldestRelease() {
+        return FormatLevel.oldestRelease(formatLevel);
     }
 
     /** Adds this status to the data of {@code /api/v1/cluster/status}. */
     public void addTo(Map<String, Object> data) {
         var json = new LinkedHashMap<String, Object>();
         json.put("finalized", isFinalized());
-        json.put("oldest_release", oldestRelease().version());
+        json.put("oldest_release", oldestRelease());
         data.put("upgrade", json);
     }
 }

@@ -59,10 +59,8 @@ public final class ErasureService {
      */
     public Started start(CollectionName name, boolean dropped, Deadline deadline) {
         CollectionId collection = target.prepare(name).orElse(null);
-        FormatLevel.requireEnabled(
-                FormatLevel.DATA_SAFETY,
-                backend.catalog().enabledFormatLevel(),
-                "the erasure of rows");
+        FormatLevel.DATA_SAFETY.requireEnabled(
+                backend.catalog().enabledFormatLevel(), "the erasure of rows");
         if (collection == null && !dropped)
             throw new LynseException(new LynseError.NotFound("collection", name.collection()));
         if (collection != null && dropped) {

@@ -86,7 +86,8 @@ public final class ImageWire {
                         .setLease(lease(image.lease()))
                         .setFormatLevel(image.formatLevel())
                         .setLabelRoutingFromMillis(image.labelRoutingFromMillis());
-        if (image.formatLevel() >= FormatLevel.ATTACHMENTS) out.addCollections(FORMAT_MARKER);
+        if (image.formatLevel() >= FormatLevel.ATTACHMENTS.number())
+            out.addCollections(FORMAT_MARKER);
         image.collections()
                 .values()
                 .forEach(collection -> out.addCollections(collection(collection)));
@@ -119,7 +120,7 @@ public final class ImageWire {
     }
 
     public static ClusterImage image(MetadataImage message) {
-        if (message.getFormatLevel() > FormatLevel.CURRENT) {
+        if (message.getFormatLevel() > FormatLevel.CURRENT.number()) {
             throw new IllegalArgumentException(
                     "the cluster metadata cannot be read by Lynse "
                             + ProductVersion.number()

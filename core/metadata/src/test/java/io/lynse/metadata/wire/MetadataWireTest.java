@@ -162,10 +162,10 @@ class MetadataWireTest {
                                     Map.of("a", "1"))),
                     new Command.CreateVectorField(ONE, FIELD),
                     new Command.SetVectorFieldIndex(ONE, "image", HNSW, FIELD.parameters()),
-                    new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS),
-                    new Command.RaiseFormatLevel(FormatLevel.LOG_LAYOUT, 5),
+                    new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS.number()),
+                    new Command.RaiseFormatLevel(FormatLevel.LOG_LAYOUT.number(), 5),
                     new Command.AnnounceCoordinator(
-                            HOLDER, "http://c:7637", FormatLevel.ATTACHMENTS),
+                            HOLDER, "http://c:7637", FormatLevel.ATTACHMENTS.number()),
                     new Command.CreateDatabase("db"),
                     new Command.DropDatabase("db"),
                     new Command.DeclareCollection(
@@ -219,11 +219,11 @@ class MetadataWireTest {
                     new MetadataRecord.AliasesChanged(ALIASES),
                     new MetadataRecord.PropertiesChanged(ONE, PROPERTIES),
                     new MetadataRecord.VectorFieldSet(ONE, FIELD),
-                    new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS),
-                    new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT, 5),
+                    new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS.number()),
+                    new MetadataRecord.FormatLevelRaised(FormatLevel.LOG_LAYOUT.number(), 5),
                     new MetadataRecord.CoordinatorAnnounced(
                             new CoordinatorImage(
-                                    HOLDER, "http://c:7637", 1, FormatLevel.ATTACHMENTS)),
+                                    HOLDER, "http://c:7637", 1, FormatLevel.ATTACHMENTS.number())),
                     new MetadataRecord.DatabaseCreated("db"),
                     new MetadataRecord.DatabaseDropped("db"),
                     new MetadataRecord.CollectionDeclared(FULL),
@@ -315,7 +315,9 @@ class MetadataWireTest {
     void roundTripsImageDuringAndAfterResharding(Resharding.Phase phase) {
         ClusterImage during =
                 image(FULL, BARE)
-                        .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.RESHARDING))
+                        .apply(
+                                new MetadataRecord.FormatLevelRaised(
+                                        FormatLevel.RESHARDING.number()))
                         .apply(new MetadataRecord.ReshardingChanged(ONE, resharding(phase)));
         ClusterImage after = during.apply(new MetadataRecord.ReshardingChanged(ONE, null));
         assertThat(ImageWire.fromBytes(ImageWire.toBytes(during))).isEqualTo(during);
@@ -338,7 +340,9 @@ class MetadataWireTest {
     void anImageWithAFormatLevelRoundTripsAndStopsAnOlderDecoder() {
         ClusterImage image =
                 image(FULL, BARE)
-                        .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS))
+                        .apply(
+                                new MetadataRecord.FormatLevelRaised(
+                                        FormatLevel.ATTACHMENTS.number()))
                         .apply(new MetadataRecord.VectorFieldSet(ONE, FIELD));
         MetadataImage message = ImageWire.image(image);
         assertThat(ImageWire.image(message)).isEqualTo(image);

@@ -181,8 +181,7 @@ public record RemovedVectors(Set<String> keys) {
     /** Throws Conflict if the enabled format level does not allow this removal. */
     public void requireSupportedAt(int formatLevel) {
         if (isEmpty()) return;
-        FormatLevel.requireEnabled(
-                FormatLevel.VECTOR_STORAGE, formatLevel, "the removal of a vector");
+        FormatLevel.VECTOR_STORAGE.requireEnabled(formatLevel, "the removal of a vector");
     }
 
     /** Throws InvalidArgument if the main vector is removed. */

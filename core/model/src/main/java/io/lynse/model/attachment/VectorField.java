@@ -44,15 +44,15 @@ public record VectorField(
     }
 
     /** Returns the {@link FormatLevel} that a member needs to store the field. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return multivector ? FormatLevel.SCORERS : FormatLevel.ATTACHMENTS;
     }
 
     /** Returns the {@link FormatLevel} that a member needs to create a collection with fields. */
-    public static int formatLevel(List<VectorField> fields) {
+    public static FormatLevel formatLevel(List<VectorField> fields) {
         return fields.stream()
-                .mapToInt(VectorField::formatLevel)
-                .reduce(FormatLevel.ROW_CHANGES, Math::max);
+                .map(VectorField::formatLevel)
+                .reduce(FormatLevel.ROW_CHANGES, FormatLevel::max);
     }
 
     /**

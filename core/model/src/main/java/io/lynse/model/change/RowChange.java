@@ -45,13 +45,12 @@ public sealed interface RowChange {
     }
 
     /** Returns the {@link FormatLevel} that a member needs to apply the change. */
-    default int formatLevel() {
+    default FormatLevel formatLevel() {
         if (RowChangePreparation.vectorChanges(this).stream()
                 .anyMatch(VectorChanges::setsMultivector)) {
             return FormatLevel.SCORERS;
         }
-        Condition where = where();
-        return Math.max(FormatLevel.ROW_CHANGES, where == null ? 0 : where.formatLevel());
+        return Condition.formatLevel(FormatLevel.ROW_CHANGES, where());
     }
 
     /**
@@ -173,7 +172,7 @@ public sealed interface RowChange {
         }
 
         @Override
-        public int formatLevel() {
+        public FormatLevel formatLevel() {
             return FormatLevel.SCORERS;
         }
 

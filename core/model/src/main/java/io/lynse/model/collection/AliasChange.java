@@ -45,7 +45,7 @@ public record AliasChange(String database, List<AliasAction> actions) {
     }
 
     /** Returns the {@link FormatLevel} that is needed to store this change. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return actions.stream()
                 .flatMap(
                         action ->
@@ -56,8 +56,8 @@ public record AliasChange(String database, List<AliasAction> actions) {
                                     case AliasAction.Rename rename ->
                                             Stream.of(rename.alias(), rename.newAlias());
                                 })
-                .mapToInt(Names::formatLevel)
-                .reduce(FormatLevel.ROW_CHANGES, Math::max);
+                .map(Names::formatLevel)
+                .reduce(FormatLevel.ROW_CHANGES, FormatLevel::max);
     }
 
     /** Returns why the change is rejected, or empty if it can be applied. */

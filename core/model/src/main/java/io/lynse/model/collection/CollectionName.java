@@ -46,7 +46,7 @@ public record CollectionName(String database, String collection, long load) {
     }
 
     /** Returns the {@link FormatLevel} that is needed to store this name. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return isHidden() ? FormatLevel.ATOMIC_LOADS : Names.formatLevel(collection);
     }
 

@@ -74,7 +74,7 @@ public final class Names {
      * Returns the {@link FormatLevel} that is needed to store a valid collection or alias name.
      * Lower levels apply the rule for database names, and would skip the entry as malformed.
      */
-    static int formatLevel(String name) {
+    static FormatLevel formatLevel(String name) {
         return name.length() <= ASCII_LENGTH_MAX
                         && !name.contains("..")
                         && ASCII.matcher(name).matches()

@@ -63,23 +63,23 @@ public record Condition(String text) {
     /**
      * Returns the {@link FormatLevel} that a member needs to apply an entry with this condition.
      */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         if (isLong()) return FormatLevel.SCORERS;
         List<TypedOperator> calls = outline().calls();
         if (calls.size() > OLDER_OPERANDS_MAX) return FormatLevel.SCORERS;
         return calls.stream()
-                .mapToInt(TypedOperator::formatLevel)
-                .reduce(FormatLevel.ATTACHMENTS, Math::max);
+                .map(TypedOperator::formatLevel)
+                .reduce(FormatLevel.ATTACHMENTS, FormatLevel::max);
     }
 
     /** Returns the level that a call needs, given its own level and its optional condition. */
-    public static int formatLevel(int callLevel, @Nullable Condition where) {
-        return where == null ? callLevel : Math.max(callLevel, where.formatLevel());
+    public static FormatLevel formatLevel(FormatLevel callLevel, @Nullable Condition where) {
+        return where == null ? callLevel : callLevel.max(where.formatLevel());
     }
 
     /** Returns the limit of operands that every member with the condition's level enforces. */
     public int operandsMax() {
-        return formatLevel() < FormatLevel.SCORERS ? OLDER_OPERANDS_MAX : OPERANDS_MAX;
+        return formatLevel().isBelow(FormatLevel.SCORERS) ? OLDER_OPERANDS_MAX : OPERANDS_MAX;
     }
 
     private static void checkLongText(String text) {

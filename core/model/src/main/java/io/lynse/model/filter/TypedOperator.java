@@ -43,18 +43,18 @@ public enum TypedOperator {
     private static final Map<String, TypedOperator> BY_NAME =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Enum::name, each -> each));
 
-    private final int formatLevel;
+    private final FormatLevel formatLevel;
 
     TypedOperator() {
         this(FormatLevel.ROW_CHANGES);
     }
 
-    TypedOperator(int formatLevel) {
+    TypedOperator(FormatLevel formatLevel) {
         this.formatLevel = formatLevel;
     }
 
     /** Returns the first {@link FormatLevel} that has this operator. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return formatLevel;
     }
 

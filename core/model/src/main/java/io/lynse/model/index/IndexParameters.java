@@ -79,7 +79,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     }
 
     /** Returns the {@link FormatLevel} that the parameters need. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return values.containsKey(IndexParameter.ON_DISK)
                 ? FormatLevel.VECTOR_STORAGE
                 : FormatLevel.VECTORS;
@@ -87,7 +87,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
 
     /** Returns the parameters without those that need a higher {@link FormatLevel}. */
     public IndexParameters supportedAt(int level) {
-        if (level >= formatLevel()) return this;
+        if (level >= formatLevel().number()) return this;
         var supported = new EnumMap<>(values);
         supported.remove(IndexParameter.ON_DISK);
         return new IndexParameters(supported);
@@ -99,7 +99,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
      * @throws LynseException Conflict if they need a higher level
      */
     public void requireSupportedAt(int level) {
-        FormatLevel.requireEnabled(formatLevel(), level, "the index parameter on_disk");
+        formatLevel().requireEnabled(level, "the index parameter on_disk");
     }
 
     /** Returns the values by name, in the order of {@link IndexParameter}. */

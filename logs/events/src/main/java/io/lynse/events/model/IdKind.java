@@ -15,9 +15,9 @@ public enum IdKind {
     CONTENT(EntryType.APPEND_DISTINCT_EVENTS, FormatLevel.LOKI);
 
     private final EntryType entryType;
-    private final int formatLevel;
+    private final FormatLevel formatLevel;
 
-    IdKind(EntryType entryType, int formatLevel) {
+    IdKind(EntryType entryType, FormatLevel formatLevel) {
         this.entryType = entryType;
         this.formatLevel = formatLevel;
     }
@@ -27,7 +27,7 @@ public enum IdKind {
     }
 
     /** Returns the level that every member needs for an entry with such ids. */
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return formatLevel;
     }
 }

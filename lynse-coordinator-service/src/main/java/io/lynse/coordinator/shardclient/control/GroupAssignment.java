@@ -31,7 +31,7 @@ public record GroupAssignment(
     public ProbeRequest probeRequest(NodeAddress member) {
         return ProbeRequest.newBuilder()
                 .setView(message())
-                .setPacksSupported(image.formatLevel() >= FormatLevel.PACKS)
+                .setPacksSupported(image.formatLevel() >= FormatLevel.PACKS.number())
                 .setFormatLevel(image.formatLevel())
                 .setUri(member.uri())
                 .setLeaseEpoch(image.lease().epoch().value())

@@ -86,7 +86,7 @@ class FinalizeUpgradeIT {
             assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
         // A crash directly after the installation leaves these markers.
-        Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT));
+        Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT.number()));
         Files.write(directory.resolve("b/restoring"), new byte[0]);
         try (Server restarted = node("b", store())) {
             assertThat(restarted.api().metric("lynse_upgrade_finalized")).isOne();
@@ -109,8 +109,9 @@ class FinalizeUpgradeIT {
         try (Server fresh = Server.node(directory.resolve("a"))) {
             fresh.api().call("/create_database", Map.of("database_name", "first"));
         }
-        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
-            Files.delete(directory.resolve("a/finalized-" + level));
+        for (int level = FormatLevel.VECTOR_STORAGE.number();
+                level <= FormatLevel.CURRENT.number();
+                level++) Files.delete(directory.resolve("a/finalized-" + level));
         try (Server upgraded = node("a", store())) {
             assertThat(uploadsPacks(upgraded.api())).isTrue();
             assertThat(new Commands(upgraded.api()).run("status"))
@@ -293,7 +294,7 @@ class FinalizeUpgradeIT {
 
     /** Makes the directory look like one of release 0.4.0. */
     private void removeMarker() throws IOException {
-        for (int level = FormatLevel.PACKS; level <= FormatLevel.CURRENT; level++)
+        for (int level = FormatLevel.PACKS.number(); level <= FormatLevel.CURRENT.number(); level++)
             Files.delete(directory.resolve("a/finalized-" + level));
     }
 

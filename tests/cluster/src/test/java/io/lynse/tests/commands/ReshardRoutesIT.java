@@ -1,6 +1,7 @@
 package io.lynse.tests.commands;
 
 import static io.lynse.testkit.http.RequestBodies.merge;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -148,7 +149,7 @@ class ReshardRoutesIT {
                     .contains("sg0 sg1", "obstacle: node " + full);
             assertRefused(api.post(START, start), 409, "node " + full + " needs 1 MiB of disk");
             var metadata = cluster.coordinator().context().getBean(MetadataAuthority.class);
-            assertThat(metadata.image().formatLevel()).isLessThan(FormatLevel.RESHARDING);
+            assertThat(metadata.image().formatLevel()).isLessThan(FormatLevel.RESHARDING.number());
 
             lynse.run("cluster", "reshard", "db/docs", "--shards=2", "--force", "--detach");
 

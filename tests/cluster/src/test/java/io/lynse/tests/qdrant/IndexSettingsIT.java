@@ -1,6 +1,7 @@
 package io.lynse.tests.qdrant;
 
 import static io.lynse.tests.qdrant.CollectionNamesIT.send;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -121,8 +122,9 @@ class IndexSettingsIT {
         Path manifest = directory.resolve("snapshots/s/snapshot_manifest.json");
         assertThat(JsonMapper.shared().readTree(manifest).required("version").asInt()).isEqualTo(4);
 
-        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
-            Files.delete(directory.resolve("node/finalized-" + level));
+        for (int level = FormatLevel.VECTOR_STORAGE.number();
+                level <= FormatLevel.CURRENT.number();
+                level++) Files.delete(directory.resolve("node/finalized-" + level));
         try (Server upgraded = node()) {
             assertGated(upgraded);
         }

@@ -74,7 +74,7 @@ class VectorRemovalIT {
             await().atMost(Server.TIMEOUT)
                     .until(() -> restored.api().get("/readyz").status() == 200);
             assertThat(backend(restored).catalog().enabledFormatLevel())
-                    .isGreaterThanOrEqualTo(FormatLevel.VECTOR_STORAGE);
+                    .isGreaterThanOrEqualTo(FormatLevel.VECTOR_STORAGE.number());
             assertChanged(restored);
             call(restored, "/restore_collection", ",'snapshot_path':'s','overwrite':true")
                     .orFail("restore");
@@ -139,8 +139,9 @@ class VectorRemovalIT {
                     """
                             .formatted(sparse));
         }
-        for (int level = FormatLevel.VECTOR_STORAGE; level <= FormatLevel.CURRENT; level++)
-            Files.delete(directory.resolve("a/finalized-" + level));
+        for (int level = FormatLevel.VECTOR_STORAGE.number();
+                level <= FormatLevel.CURRENT.number();
+                level++) Files.delete(directory.resolve("a/finalized-" + level));
         try (Server node = node("a", Map.of())) {
             expect(node, "409 /remove_vector_field 'field_name':'f'");
             node.api().call("/cluster/finalize-upgrade", Map.of());

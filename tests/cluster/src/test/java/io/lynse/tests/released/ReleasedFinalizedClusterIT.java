@@ -64,7 +64,7 @@ class ReleasedFinalizedClusterIT {
     private static void assertCached(Path cache, JsonNode expected) throws IOException {
         try (StateFile file = StateFile.open(cache)) {
             ClusterImage image = ((StateFile.Content.Image) file.read()).image();
-            assertThat(image.formatLevel()).isEqualTo(FormatLevel.LOG_LAYOUT);
+            assertThat(image.formatLevel()).isEqualTo(FormatLevel.LOG_LAYOUT.number());
             assertThat(image.labelRoutingFromMillis())
                     .isPositive()
                     .isEqualTo(expected.required("label_routing_from_millis").asLong());

@@ -62,7 +62,7 @@ class ReleasedLogLifecycleIT {
             Path cache = directory.resolve("cluster_state.cache.json");
             try (StateFile file = StateFile.open(cache)) {
                 var image = ((StateFile.Content.Image) file.read()).image();
-                assertThat(image.formatLevel()).isEqualTo(FormatLevel.LOG_LIFECYCLE);
+                assertThat(image.formatLevel()).isEqualTo(FormatLevel.LOG_LIFECYCLE.number());
                 assertThat(image.logSettings())
                         .extracting(each -> each.rules().size())
                         .isEqualTo(2);

@@ -80,7 +80,7 @@ class ReleasedReshardingIT {
     private static void assertCached(Path cache) throws IOException {
         try (StateFile file = StateFile.open(cache)) {
             ClusterImage image = ((StateFile.Content.Image) file.read()).image();
-            assertThat(image.formatLevel()).isEqualTo(FormatLevel.RESHARDING);
+            assertThat(image.formatLevel()).isEqualTo(FormatLevel.RESHARDING.number());
             assertThat(Objects.requireNonNull(image.logSettings()).slicedFromMillis()).isPositive();
             assertThat(
                             image.collections().values().stream()

@@ -183,7 +183,7 @@ class AttachmentCallsIT {
                             ProbeOutcome.Responded.class,
                             probe ->
                                     assertThat(probe.report().formatLevel())
-                                            .isEqualTo(FormatLevel.CURRENT));
+                                            .isEqualTo(FormatLevel.CURRENT.number()));
             node.updateTransport(
                     new ProbeOutcome.NoResponse(
                             "the gRPC port is blocked", ProbeOutcome.Contact.NONE),

@@ -1,6 +1,7 @@
 package io.lynse.tests.replication;
 
 import static io.lynse.tests.replication.ManualCluster.deadline;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class CollectionSwitchIT {
     @BeforeAll
     static void startCluster(@TempDir Path directory) {
         cluster = new ManualCluster(directory, 2);
-        cluster.propose(new Command.RaiseFormatLevel(FormatLevel.ATOMIC_LOADS));
+        cluster.propose(new Command.RaiseFormatLevel(FormatLevel.ATOMIC_LOADS.number()));
         cluster.leader.backend().catalog().createDatabase("db", false, deadline());
     }
 

@@ -96,7 +96,7 @@ final class ManualCluster implements AutoCloseable {
         committed.set(ClusterImage.initial("cluster-1", 64, Durability.DEFAULT, images));
         leader = coordinator(direct, TIMEOUT);
         nodes.forEach((id, node) -> propose(new Command.BindNode(id, node.uri, node.id())));
-        propose(new Command.RaiseFormatLevel(FormatLevel.RESHARDING));
+        propose(new Command.RaiseFormatLevel(FormatLevel.RESHARDING.number()));
         nodes.forEach(this::assign);
     }
 
@@ -148,7 +148,9 @@ final class ManualCluster implements AutoCloseable {
                         new RetryTimeouts(TIMEOUT, timeout, timeout, timeout));
         calls.add(groups);
         var catalog = new CatalogLookup(metadata);
-        var gate = new FormatGate(metadata, new ClusterHealth(), (_, _) -> FormatLevel.RESHARDING);
+        var gate =
+                new FormatGate(
+                        metadata, new ClusterHealth(), (_, _) -> FormatLevel.RESHARDING.number());
         var collections =
                 new CollectionService(
                         metadata,

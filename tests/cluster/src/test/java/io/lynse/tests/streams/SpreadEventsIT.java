@@ -1,6 +1,7 @@
 package io.lynse.tests.streams;
 
 import static io.lynse.tests.streams.NumberedEvents.numbers;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -133,7 +134,7 @@ class SpreadEventsIT {
             assertThat(inQueryOrder(via(leader, stream))).isEqualTo(numbers(0, EVENTS));
         assertThat(authority(leader).image().formatLevel())
                 .as("a rollback is still possible")
-                .isLessThan(FormatLevel.LOKI);
+                .isLessThan(FormatLevel.LOKI.number());
 
         ApiResponse reused =
                 SpreadProtocol.LINES.send(
@@ -153,9 +154,9 @@ class SpreadEventsIT {
 
         authority(leader)
                 .propose(
-                        new Command.RaiseFormatLevel(FormatLevel.LOKI),
+                        new Command.RaiseFormatLevel(FormatLevel.LOKI.number()),
                         Deadline.after(Server.TIMEOUT));
-        awaitImage(image -> image.formatLevel() == FormatLevel.LOKI);
+        awaitImage(image -> image.formatLevel() == FormatLevel.LOKI.number());
         assertThat(deployment().isReadyForSlices()).as("slices start by themselves").isFalse();
         announceOldCoordinator();
         Instant now = Instant.now();
@@ -171,7 +172,7 @@ class SpreadEventsIT {
         retireOldCoordinator();
         standby.api().call(FINALIZE, Map.of());
         awaitImage(SpreadEventsIT::hasSlices);
-        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.CURRENT);
+        assertThat(authority(leader).image().formatLevel()).isEqualTo(FormatLevel.CURRENT.number());
         for (int batch = 0; batch < BATCHES; batch++)
             SpreadProtocol.LOKI.store(
                     via(standby, "early"), batch(batch), now.minusSeconds(batch), HOST, null);
@@ -472,7 +473,7 @@ class SpreadEventsIT {
         authority(leader)
                 .propose(
                         new Command.AnnounceCoordinator(
-                                OLD, standby.api().base(), FormatLevel.LOKI),
+                                OLD, standby.api().base(), FormatLevel.LOKI.number()),
                         Deadline.after(Server.TIMEOUT));
         awaitImage(image -> image.coordinators().containsKey(OLD));
     }

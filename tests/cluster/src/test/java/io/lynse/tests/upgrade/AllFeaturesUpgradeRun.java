@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.version.FormatLevel;
-import io.lynse.model.version.Release;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
@@ -101,18 +100,18 @@ class AllFeaturesUpgradeRun {
 
     @Test
     void fromRelease030() throws IOException {
-        upgrade(Release.V0_3, AddedFeatures.NONE);
+        upgrade("0.3.0", AddedFeatures.NONE);
     }
 
     @Test
     void fromRelease040() throws IOException {
-        upgrade(Release.V0_4, configureRelease040Features());
+        upgrade("0.4.0", configureRelease040Features());
     }
 
     /** Also rolls back every node, and restores backups across the two releases. */
     @Test
     void fromRelease050() throws IOException {
-        Path previous = installation(Release.V0_5);
+        Path previous = installation("0.5.0");
         var added =
                 new Release050Features(
                         cluster, balancer, qdrantBalancer, configureRelease040Features());
@@ -125,7 +124,7 @@ class AllFeaturesUpgradeRun {
             restartAll(current, "upgrading", added, load);
             added.continueAfterUpgrade();
             upgraded = backUp("upgraded", added);
-            assertCanRollBackTo(Release.V0_5);
+            assertCanRollBackTo("0.5.0");
 
             restartAll(previous, "rolling-back", added, load);
             added.continueAfterRollback();
@@ -134,7 +133,7 @@ class AllFeaturesUpgradeRun {
 
             restartAll(current, "upgrading-again", added, load);
             added.continueAfterUpgrade();
-            assertCanRollBackTo(Release.V0_5);
+            assertCanRollBackTo("0.5.0");
             finalizeUpgrade(added, load);
         }
         Backup finalized = backUp("finalized", added);
@@ -156,7 +155,7 @@ class AllFeaturesUpgradeRun {
         return new Release040Features(cluster, balancer, qdrantBalancer, alerts);
     }
 
-    private void upgrade(Release release, AddedFeatures added) throws IOException {
+    private void upgrade(String release, AddedFeatures added) throws IOException {
         Path previous = installation(release);
         startWithData(previous, added);
 
@@ -190,7 +189,7 @@ class AllFeaturesUpgradeRun {
     private void finalizeUpgrade(AddedFeatures added, ContinuousLoad load) throws IOException {
         cluster.node(0).api().callWithRetry("/cluster/finalize-upgrade", Map.of());
         for (Node node : cluster.nodes())
-            await().atMost(TIMEOUT).until(() -> formatLevel(node) == FormatLevel.CURRENT);
+            await().atMost(TIMEOUT).until(() -> formatLevel(node) == FormatLevel.CURRENT.number());
         added.continueAfterFinalization();
         await("a restore point with packs")
                 .atMost(TIMEOUT)
@@ -220,8 +219,8 @@ class AllFeaturesUpgradeRun {
         alerts.verifyAndResolve();
     }
 
-    private static Path installation(Release release) {
-        String property = "lynse.release-" + release.version();
+    private static Path installation(String release) {
+        String property = "lynse.release-" + release;
         return Path.of(
                 Objects.requireNonNull(
                         System.getProperty(property),
@@ -312,11 +311,13 @@ class AllFeaturesUpgradeRun {
                 .sum();
     }
 
-    private void assertCanRollBackTo(Release release) throws IOException {
-        assertThat(Release.oldestWith(formatLevel(cluster.node(0)))).isLessThanOrEqualTo(release);
+    private void assertCanRollBackTo(String release) throws IOException {
+        List<String> releases = FormatLevel.releases();
+        List<String> supported = releases.subList(0, releases.indexOf(release) + 1);
+        assertThat(FormatLevel.oldestRelease(formatLevel(cluster.node(0)))).isIn(supported);
         assertThat(RemoteBlocks.hasPacks(store))
                 .as("packs before the finalization")
-                .isEqualTo(release.compareTo(Release.V0_5) >= 0);
+                .isEqualTo(supported.contains(FormatLevel.PACKS.release()));
     }
 
     private static int formatLevel(Node node) throws IOException {

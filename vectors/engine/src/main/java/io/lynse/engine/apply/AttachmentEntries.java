@@ -57,13 +57,13 @@ final class AttachmentEntries {
         var delete = DeleteMatching.parseFrom(payload.duplicate());
         var where = new Condition(delete.getWhere());
         // An older coordinator does not check that every member can apply such a filter.
-        int levelMax =
+        FormatLevel levelMax =
                 switch (type) {
                     case DELETE_MATCHING -> FormatLevel.ATTACHMENTS;
                     case DELETE_MATCHING_TYPED -> FormatLevel.ROW_CHANGES;
                     default -> FormatLevel.SCORERS;
                 };
-        if (where.formatLevel() > levelMax) {
+        if (levelMax.isBelow(where.formatLevel())) {
             throw new LynseException(
                     LynseError.invalid(
                             "where",

@@ -116,14 +116,17 @@ public final class CollectionUpdates {
 
     public Result apply(Lsn lsn, VectorOperation entry) {
         if (entry instanceof VectorOperation.AttachmentLevel)
-            catalog = catalog.withAttachmentsUsed();
-        if (entry instanceof VectorOperation.ChangeRows) catalog = catalog.withRowChangesUsed();
-        if (entry.formatLevel() >= FormatLevel.SCORERS) catalog = catalog.withScorersUsed();
-        if (entry.formatLevel() >= FormatLevel.RESHARDING) catalog = catalog.withGenerationsUsed();
-        if (entry.formatLevel() >= FormatLevel.ATOMIC_LOADS)
-            catalog = catalog.withHiddenCollectionsUsed();
-        if (entry.formatLevel() >= FormatLevel.VECTOR_STORAGE)
-            catalog = catalog.withRemovedVectorsUsed();
+            catalog = catalog.withLevel(FormatLevel.ATTACHMENTS);
+        if (entry instanceof VectorOperation.ChangeRows)
+            catalog = catalog.withLevel(FormatLevel.ROW_CHANGES);
+        if (entry.formatLevel().isAtLeast(FormatLevel.SCORERS))
+            catalog = catalog.withLevel(FormatLevel.SCORERS);
+        if (entry.formatLevel().isAtLeast(FormatLevel.RESHARDING))
+            catalog = catalog.withLevel(FormatLevel.RESHARDING);
+        if (entry.formatLevel().isAtLeast(FormatLevel.ATOMIC_LOADS))
+            catalog = catalog.withLevel(FormatLevel.ATOMIC_LOADS);
+        if (entry.formatLevel().isAtLeast(FormatLevel.VECTOR_STORAGE))
+            catalog = catalog.withLevel(FormatLevel.VECTOR_STORAGE);
         CollectionId target = entry.targetCollection();
         CollectionRecord record =
                 target == null ? null : catalog.record(BlobCompanion.ownerOf(target));

@@ -298,7 +298,7 @@ public final class EntryDecoder {
         // An older coordinator does not check that every member can apply a newer filter.
         if ((type == EntryType.PUT_ROWS || type == EntryType.PATCH_ROWS)
                 && entry.change().where() instanceof Condition where
-                && where.formatLevel() >= FormatLevel.SCORERS) {
+                && where.formatLevel().isAtLeast(FormatLevel.SCORERS)) {
             throw invalid(
                     "where",
                     "Invalid argument: a write with this filter needs a newer coordinator; upgrade"

@@ -185,16 +185,16 @@ public sealed interface VectorOperation extends Operation {
      * Returns the {@link FormatLevel} that the operation's contents need, or {@link
      * FormatLevel#VECTORS} if the entry type alone determines the level.
      */
-    default int formatLevel() {
+    default FormatLevel formatLevel() {
         return switch (this) {
             case ChangeRows rows -> rows.change().formatLevel();
             case DeleteMatching delete -> delete.where().formatLevel();
             case CreateCollection create -> create.name().formatLevel();
             case ChangeAliases aliases -> aliases.change().formatLevel();
             case DefineCollection define ->
-                    Math.max(
-                            define.create().formatLevel(),
-                            VectorField.formatLevel(define.vectorFields()));
+                    define.create()
+                            .formatLevel()
+                            .max(VectorField.formatLevel(define.vectorFields()));
             case DefineVectorField define -> define.field().formatLevel();
             case SetAccess _, CopyRows _, CopyBlobs _ -> FormatLevel.RESHARDING;
             case SwitchCollection _, AbandonLoad _ -> FormatLevel.ATOMIC_LOADS;

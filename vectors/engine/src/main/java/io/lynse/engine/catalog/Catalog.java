@@ -8,6 +8,7 @@ import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.row.RowErasure;
+import io.lynse.model.version.FormatLevel;
 
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +68,8 @@ public interface Catalog {
     /** Returns {@link CollectionAccess#MISSING} if the generation does not exist. */
     CollectionAccess access(CollectionId id);
 
-    /** Returns the highest {@link io.lynse.model.version.FormatLevel} of any applied entry. */
-    int formatLevel();
+    /** Returns the highest {@link FormatLevel} of any applied entry. */
+    FormatLevel formatLevel();
 
     /** Returns the latest erasures of rows, in LSN order. */
     List<RowErasure.Applied> erasures();

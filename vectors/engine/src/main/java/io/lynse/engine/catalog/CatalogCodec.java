@@ -8,6 +8,7 @@ import io.lynse.model.collection.CollectionName;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.reshard.CollectionAccess;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErasureWire;
@@ -29,12 +30,12 @@ public final class CatalogCodec {
 
     static void encode(CatalogImage catalog, CatalogState.Builder out) {
         out.setNextCollectionId(catalog.nextId()).addAllDatabases(catalog.databases());
-        out.setUsesAttachments(catalog.usesAttachments());
-        out.setUsesRowChanges(catalog.usesRowChanges());
-        out.setUsesScorers(catalog.usesScorers());
-        out.setUsesGenerations(catalog.usesGenerations());
-        out.setUsesRemovedVectors(catalog.usesRemovedVectors());
-        out.setUsesHiddenCollections(catalog.usesHiddenCollections());
+        out.setUsesAttachments(catalog.uses(FormatLevel.ATTACHMENTS));
+        out.setUsesRowChanges(catalog.uses(FormatLevel.ROW_CHANGES));
+        out.setUsesScorers(catalog.uses(FormatLevel.SCORERS));
+        out.setUsesGenerations(catalog.uses(FormatLevel.RESHARDING));
+        out.setUsesRemovedVectors(catalog.uses(FormatLevel.VECTOR_STORAGE));
+        out.setUsesHiddenCollections(catalog.uses(FormatLevel.ATOMIC_LOADS));
         for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         catalog.erasures().forEach(each -> out.addErasures(ErasureWire.message(each)));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
@@ -103,12 +104,12 @@ public final class CatalogCodec {
         for (var each : state.getErasuresList())
             image = image.withErasure(ErasureWire.applied(each));
         if (savedObjectsAfter != null) image = image.withSavedObjectsAfter(savedObjectsAfter);
-        if (state.getUsesRemovedVectors()) return image.withRemovedVectorsUsed();
-        if (state.getUsesHiddenCollections()) return image.withHiddenCollectionsUsed();
-        if (state.getUsesGenerations()) return image.withGenerationsUsed();
-        if (state.getUsesScorers()) return image.withScorersUsed();
-        if (state.getUsesRowChanges()) return image.withRowChangesUsed();
-        return state.getUsesAttachments() ? image.withAttachmentsUsed() : image;
+        if (state.getUsesRemovedVectors()) return image.withLevel(FormatLevel.VECTOR_STORAGE);
+        if (state.getUsesHiddenCollections()) return image.withLevel(FormatLevel.ATOMIC_LOADS);
+        if (state.getUsesGenerations()) return image.withLevel(FormatLevel.RESHARDING);
+        if (state.getUsesScorers()) return image.withLevel(FormatLevel.SCORERS);
+        if (state.getUsesRowChanges()) return image.withLevel(FormatLevel.ROW_CHANGES);
+        return state.getUsesAttachments() ? image.withLevel(FormatLevel.ATTACHMENTS) : image;
     }
 
     private static CatalogCollection message(CollectionRecord record) {

@@ -52,7 +52,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     private final TreeMap<CollectionName, CollectionRecord> byName;
     private final long nextId;
     private final SkippedIds skipped;
-    private final int formatLevel; // The highest FormatLevel of any applied entry.
+    private final FormatLevel formatLevel; // The highest level of any applied entry.
     private final @Nullable CollectionRecord savedObjects;
     private final List<RowErasure.Applied> erasures;
 
@@ -62,7 +62,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
             TreeMap<CollectionName, CollectionRecord> byName,
             long nextId,
             SkippedIds skipped,
-            int formatLevel,
+            FormatLevel formatLevel,
             @Nullable CollectionRecord savedObjects,
             List<RowErasure.Applied> erasures) {
         this.erasures = erasures;
@@ -261,78 +261,13 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     }
 
     @Override
-    public int formatLevel() {
+    public FormatLevel formatLevel() {
         return formatLevel;
     }
 
-    /** Returns whether the data may contain anything that needs {@code FormatLevel.ATTACHMENTS}. */
-    boolean usesAttachments() {
-        return formatLevel >= FormatLevel.ATTACHMENTS;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without attachments. This is permanent.
-     */
-    public CatalogImage withAttachmentsUsed() {
-        return withLevel(FormatLevel.ATTACHMENTS);
-    }
-
-    /** Returns whether an entry that replaces or patches rows was ever applied. */
-    boolean usesRowChanges() {
-        return formatLevel >= FormatLevel.ROW_CHANGES;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without row changes. This is permanent.
-     */
-    public CatalogImage withRowChangesUsed() {
-        return withLevel(FormatLevel.ROW_CHANGES);
-    }
-
-    /** Returns whether an entry that needs {@code FormatLevel.SCORERS} was ever applied. */
-    boolean usesScorers() {
-        return formatLevel >= FormatLevel.SCORERS;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without that level. This is permanent.
-     */
-    public CatalogImage withScorersUsed() {
-        return withLevel(FormatLevel.SCORERS);
-    }
-
-    /** Returns whether an entry that needs {@code FormatLevel.RESHARDING} was ever applied. */
-    boolean usesGenerations() {
-        return formatLevel >= FormatLevel.RESHARDING;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without that level. This is permanent.
-     */
-    public CatalogImage withGenerationsUsed() {
-        return withLevel(FormatLevel.RESHARDING);
-    }
-
-    boolean usesRemovedVectors() {
-        return formatLevel >= FormatLevel.VECTOR_STORAGE;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without that level. This is permanent.
-     */
-    public CatalogImage withRemovedVectorsUsed() {
-        return withLevel(FormatLevel.VECTOR_STORAGE);
-    }
-
-    boolean usesHiddenCollections() {
-        return formatLevel >= FormatLevel.ATOMIC_LOADS;
-    }
-
-    /**
-     * Returns an image whose file is refused by a release without that level. This is permanent.
-     */
-    public CatalogImage withHiddenCollectionsUsed() {
-        return withLevel(FormatLevel.ATOMIC_LOADS);
+    /** Returns whether the data may contain anything that needs a level. */
+    boolean uses(FormatLevel level) {
+        return formatLevel.isAtLeast(level);
     }
 
     /** Gives a hidden collection its visible name, in place of the collection that has the name. */
@@ -364,8 +299,9 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                 Stream.concat(kept, Stream.of(added)).toList());
     }
 
-    private CatalogImage withLevel(int level) {
-        return formatLevel >= level
+    /** Returns an image whose file is refused by a release without a level. This is permanent. */
+    public CatalogImage withLevel(FormatLevel level) {
+        return uses(level)
                 ? this
                 : new CatalogImage(
                         databases, byId, byName, nextId, skipped, level, savedObjects, erasures);

@@ -75,7 +75,7 @@ public final class HostSimulation {
                                         "simulated", 8, groups, replicationFactor, addresses, seeds)
                                 .apply(
                                         new MetadataRecord.FormatLevelRaised(
-                                                FormatLevel.RESHARDING)),
+                                                FormatLevel.RESHARDING.number())),
                         idle && random.chance(0.3) ? 0 : CLIENTS,
                         idle);
         checks = new PlacementChecks(this);

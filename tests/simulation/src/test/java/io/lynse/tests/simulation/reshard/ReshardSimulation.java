@@ -296,7 +296,7 @@ public final class ReshardSimulation {
         List<ShardGroupImage> groups =
                 IntStream.range(0, GROUPS).mapToObj(ReshardSimulation::group).toList();
         return ClusterImage.initial("simulated", BUCKETS, Durability.DEFAULT, groups)
-                .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATOMIC_LOADS))
+                .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATOMIC_LOADS.number()))
                 .apply(new MetadataRecord.DatabaseCreated(ModelCluster.NAME.database()));
     }
 
