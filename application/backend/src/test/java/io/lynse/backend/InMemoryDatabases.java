@@ -317,7 +317,12 @@ public final class InMemoryDatabases
     @Override
     public synchronized CollectionPart indexProgress(CollectionName name, Deadline deadline) {
         CollectionStats stats = find(name).stats();
-        return CollectionPart.of(stats.rows(), stats.tombstones(), "exact").orElseThrow();
+        return new CollectionPart(
+                stats.rows(),
+                stats.tombstones(),
+                CollectionPart.IndexPhase.EXACT,
+                stats.rows() - stats.tombstones(),
+                null);
     }
 
     @Override

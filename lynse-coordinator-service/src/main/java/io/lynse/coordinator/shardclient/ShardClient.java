@@ -506,10 +506,7 @@ public final class ShardClient {
         return calls.decode(
                 reply,
                 state ->
-                        CollectionPart.of(
-                                        state.getRows(),
-                                        state.getTombstones(),
-                                        state.getIndexState())
+                        IndexWire.part(state)
                                 .orElseThrow(
                                         () ->
                                                 new IllegalArgumentException(
@@ -546,7 +543,7 @@ public final class ShardClient {
         for (CollectionState state : reply.getCollectionsList()) {
             if (calls.decode(state.getAccess(), ReshardWire::access).mode()
                     == CollectionAccess.Mode.RECEIVING) continue;
-            CollectionPart.of(state.getRows(), state.getTombstones(), state.getIndexState())
+            IndexWire.part(state)
                     .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
         }
         return parts;

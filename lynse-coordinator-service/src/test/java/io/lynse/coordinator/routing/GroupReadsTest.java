@@ -30,6 +30,8 @@ import io.lynse.model.request.Deadline;
 import io.lynse.model.request.ReadContext;
 import io.lynse.model.request.ReadContext.Consistency;
 import io.lynse.model.request.ReadContext.From;
+import io.lynse.wire.IndexWire;
+import io.lynse.wire.v1.CollectionState;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -146,7 +148,7 @@ class GroupReadsTest {
 
     @Test
     void aReplicasFieldIndexesCountWithoutAVectorIndex() {
-        String building = "building, scanning 90 rows" + CollectionPart.LACKS_FIELD_INDEXES;
+        String building = "building, scanning 90 rows, field indexes are incomplete";
         assertThat(index("exact", _ -> building + ": disk full"))
                 .isEqualTo(new CollectionPart(90, 0, IndexPhase.BUILDING, 90, "disk full", true));
         assertThat(index("exact", _ -> fails(UNAVAILABLE)).indexPhase())
@@ -171,9 +173,11 @@ class GroupReadsTest {
                                     node.address().uri().equals(A.uri())
                                             ? primary
                                             : b.respond(fence);
+                            var reply =
+                                    CollectionState.newBuilder().setRows(90).setIndexState(state);
                             return Map.of(
                                     new CollectionId(1),
-                                    CollectionPart.of(90, 0, state).orElseThrow());
+                                    IndexWire.part(reply.build()).orElseThrow());
                         });
         return parts.values().iterator().next();
     }

@@ -53,7 +53,6 @@ public final class EngineInventory implements CollectionInventory, IndexInventor
 
     static CollectionPart part(Engine engine, CollectionId id) {
         CollectionStats stats = engine.stats(id, false);
-        return CollectionPart.of(stats.rows(), stats.tombstones(), engine.indexReport(id))
-                .orElseThrow();
+        return engine.indexReport(id).toPart(stats.rows(), stats.tombstones());
     }
 }

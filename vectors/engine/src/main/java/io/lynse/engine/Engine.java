@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.derived.codes.CodeIndexer;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.flush.FlushObserver;
@@ -27,7 +26,6 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.collection.CollectionId;
-import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.filter.Condition;
@@ -669,8 +667,7 @@ public final class Engine implements AutoCloseable {
      */
     public IndexState indexState(CollectionId id) {
         VectorDataset dataset = dataset();
-        return CodeIndexer.combine(
-                dataset.collections.get(id).indexState(), dataset.codeIndexer.state(id));
+        return dataset.collections.get(id).indexState().and(dataset.codeIndexer.state(id));
     }
 
     /**
@@ -684,9 +681,14 @@ public final class Engine implements AutoCloseable {
         VectorDataset dataset = dataset();
         var collection = dataset.collections.get(id);
         try (var view = collection.view()) {
-            IndexState vectors =
-                    collection.indexProgress(view).and(dataset.codeIndexer.progress(id, view));
-            return collection.storedIndexes().addTo(vectors, view.counts().live());
+            IndexState graph = collection.indexProgress(view);
+            IndexState codes = dataset.codeIndexer.progress(id, view);
+            IndexState all =
+                    graph.and(codes).and(collection.storedIndexes().state(view.counts().live()));
+            if (codes.phase() == IndexState.Phase.NONE) return all;
+            // The vector index that covers fewer rows determines the count.
+            long linked = Math.min(all.linked(), codes.linked());
+            return new IndexState(all.phase(), all.rows(), linked, all.problem());
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         } catch (InternalError unreadable) {
@@ -722,22 +724,17 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Describes the {@linkplain #indexProgress progress} for {@link CollectionPart#of}.
+     * Returns the {@link #indexProgress} that the node reports to coordinators and clients.
      *
      * @throws LynseException NotFound or Unavailable
      */
-    public String indexReport(CollectionId id) {
-        boolean isComplete = !storedIndexes(id).lacksDeclared();
+    public IndexState.Report indexReport(CollectionId id) {
+        boolean lacksFieldIndexes = storedIndexes(id).lacksDeclared();
         IndexState progress = indexProgress(id);
         // Rows leave their graphs during a purge, so the indexes are not ready before it ends.
         if (!RemovedVectors.unpurged(catalog().properties(id)).isEmpty())
-            progress =
-                    new IndexState(
-                            IndexState.Phase.BUILDING,
-                            progress.rows(),
-                            progress.linked(),
-                            progress.problem());
-        return progress.text(isComplete ? "" : CollectionPart.LACKS_FIELD_INDEXES);
+            progress = progress.and(new IndexState(IndexState.Phase.BUILDING, 0, 0, null));
+        return new IndexState.Report(progress, lacksFieldIndexes);
     }
 
     /**
@@ -763,7 +760,7 @@ public final class Engine implements AutoCloseable {
         return dataset.collections
                 .get(id)
                 .indexBuilt()
-                .thenCombine(dataset.codeIndexer.built(id), CodeIndexer::combine);
+                .thenCombine(dataset.codeIndexer.built(id), IndexState::and);
     }
 
     /** Like {@link #indexBuilt}, but does not wait for a graph. */
@@ -778,13 +775,13 @@ public final class Engine implements AutoCloseable {
      */
     public IndexStats indexStats(CollectionId id) {
         VectorDataset dataset = dataset();
-        IndexStats vectors = dataset.codeIndexer.addTo(dataset.reads.indexStats(id), id);
-        IndexState state = vectors.state();
-        IndexState.Problem problem = storedIndexes(id).addTo(state, state.rows()).problem();
+        IndexStats graph = dataset.reads.indexStats(id);
+        IndexState codes = dataset.codeIndexer.state(id);
+        IndexState vectors = graph.state().and(codes);
         return new IndexStats(
-                new IndexState(state.phase(), state.rows(), state.linked(), problem),
-                vectors.builds(),
-                vectors.unlinked());
+                vectors.orProblem(storedIndexes(id).state(vectors.rows()).problem()),
+                graph.builds(),
+                graph.unlinked() + codes.unlinked());
     }
 
     /**

@@ -3,9 +3,6 @@ package io.lynse.model.collection;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The size and the index state of the part of a collection that one shard group stores.
@@ -22,9 +19,6 @@ public record CollectionPart(
         long unindexedRows,
         @Nullable String indexProblem,
         boolean lacksFieldIndexes) {
-
-    /** The detail of a node's report that sets {@link #lacksFieldIndexes}. */
-    public static final String LACKS_FIELD_INDEXES = ", field indexes are incomplete";
 
     /** Creates a part that has all its field indexes. */
     public CollectionPart(
@@ -49,39 +43,6 @@ public record CollectionPart(
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
-    }
-
-    private static final Pattern INDEX_STATE =
-            Pattern.compile("(exact|building|ready)(?:, [^:]*)?(?:: (.*))?", Pattern.DOTALL);
-    private static final Pattern SCANNED_ROWS = Pattern.compile("building, scanning (\\d+) rows");
-    private static final Pattern INDEXED_ROWS = Pattern.compile("ready, (\\d+) of (\\d+) rows");
-
-    /**
-     * Interprets a node's report. Every released node describes its index in the same form.
-     *
-     * @param indexState {@code PHASE[, DETAILS][: PROBLEM]}, or the reason why the collection is
-     *     unavailable
-     * @return empty if the collection is unavailable on the node
-     */
-    public static Optional<CollectionPart> of(long rows, long tombstones, String indexState) {
-        Matcher state = INDEX_STATE.matcher(indexState);
-        if (!state.matches()) return Optional.empty();
-        IndexPhase phase = IndexPhase.valueOf(state.group(1).toUpperCase(Locale.ROOT));
-        long unindexed = Math.min(rows - tombstones, parseUnindexedRows(indexState));
-        boolean lacksFieldIndexes =
-                phase == IndexPhase.BUILDING && indexState.contains(LACKS_FIELD_INDEXES);
-        return Optional.of(
-                new CollectionPart(
-                        rows, tombstones, phase, unindexed, state.group(2), lacksFieldIndexes));
-    }
-
-    private static long parseUnindexedRows(String indexState) {
-        Matcher scanned = SCANNED_ROWS.matcher(indexState);
-        if (scanned.lookingAt()) return Long.parseLong(scanned.group(1));
-        Matcher indexed = INDEXED_ROWS.matcher(indexState);
-        return indexed.lookingAt()
-                ? Long.parseLong(indexed.group(2)) - Long.parseLong(indexed.group(1))
-                : Long.MAX_VALUE;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.logs.SkippedEvents;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.ErrorWire;
+import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CollectionState;
 import io.lynse.wire.v1.KeyClaimed;
@@ -63,8 +64,11 @@ public final class ApplyResultWire {
      * @throws LynseException NotFound if the collection has been dropped
      */
     public static CollectionState collectionState(CollectionStats stats, Engine engine) {
+        var report = engine.indexReport(stats.info().id());
         return Wire.state(stats).toBuilder()
-                .setIndexState(engine.indexReport(stats.info().id()))
+                .setIndexState(report.text())
+                .setIndexProgress(
+                        IndexWire.progress(report.toPart(stats.rows(), stats.tombstones())))
                 .build();
     }
 }

@@ -39,7 +39,7 @@ final class CollectionIndex {
     }
 
     IndexState state() {
-        return merges.withGraphProblem(state);
+        return state.orProblem(merges.graphs().problem());
     }
 
     /** Returns the progress of the graph for the live rows of a view. */

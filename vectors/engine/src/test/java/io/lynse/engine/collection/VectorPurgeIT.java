@@ -83,7 +83,7 @@ class VectorPurgeIT {
                                     null,
                                     FieldBlock.NONE));
             both.forEach(each -> each.apply(EntryType.WRITE_ROWS, late));
-            assertThat(primary.engine().indexReport(id)).startsWith("building");
+            assertThat(primary.engine().indexReport(id).text()).startsWith("building");
 
             var scan = new PurgeScan(MAIN);
             int purged = 0;

@@ -2,7 +2,6 @@ package io.lynse.engine.derived.codes;
 
 import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.vector.hnsw.IndexState;
-import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
@@ -35,8 +34,6 @@ public final class CodeIndexer implements AutoCloseable {
 
     /** A build can take minutes, so it stops if its segment or its mode is gone. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final IndexState NO_INDEX = new IndexState(IndexState.Phase.NONE, 0, 0, null);
 
     /** The collections of an engine. */
     public interface IndexedCollections {
@@ -76,29 +73,6 @@ public final class CodeIndexer implements AutoCloseable {
         this.tasks = tasks;
     }
 
-    /**
-     * Returns the state of a collection, which may have a graph for its main vectors and code
-     * indexes for its named fields.
-     */
-    public static IndexState combine(IndexState graph, IndexState codes) {
-        if (graph.phase() == IndexState.Phase.NONE) return codes;
-        boolean building = codes.phase() == IndexState.Phase.BUILDING;
-        return new IndexState(
-                building ? codes.phase() : graph.phase(),
-                graph.rows(),
-                graph.linked(),
-                graph.problem() == null ? codes.problem() : graph.problem());
-    }
-
-    /** Adds the code indexes of a collection to the statistics of its graph. */
-    public IndexStats addTo(IndexStats graph, CollectionId id) {
-        IndexState codes = state(id);
-        return new IndexStats(
-                combine(graph.state(), codes),
-                graph.builds(),
-                graph.unlinked() + codes.rows() - codes.linked());
-    }
-
     /** Starts the periodic checks. */
     public void start() {
         tasks.execute(this::checkAll);
@@ -108,7 +82,7 @@ public final class CodeIndexer implements AutoCloseable {
     /** Returns the state of all code indexes of a collection. */
     public IndexState state(CollectionId id) {
         List<CodeIndexKey> keys = collections.wanted(id);
-        if (keys.isEmpty()) return NO_INDEX;
+        if (keys.isEmpty()) return IndexState.NONE;
         Coverage coverage = inspect(id, keys, false);
         // A few new segments do not make an index unready.
         return state(coverage, waiters.containsKey(id) || coverage.pending > coverage.indexed);
@@ -117,7 +91,7 @@ public final class CodeIndexer implements AutoCloseable {
     /** Returns the progress of all code indexes for the live rows of a view. */
     public IndexState progress(CollectionId id, ReadView view) {
         List<CodeIndexKey> keys = collections.wanted(id);
-        if (keys.isEmpty()) return NO_INDEX;
+        if (keys.isEmpty()) return IndexState.NONE;
         int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
         long unindexed = memtableRows;
         var coverage = new Coverage();
@@ -144,13 +118,14 @@ public final class CodeIndexer implements AutoCloseable {
      * cannot be. Does not block.
      */
     public CompletableFuture<IndexState> built(CollectionId id) {
-        if (collections.wanted(id).isEmpty()) return CompletableFuture.completedFuture(NO_INDEX);
+        if (collections.wanted(id).isEmpty())
+            return CompletableFuture.completedFuture(IndexState.NONE);
         var waiter = new CompletableFuture<IndexState>();
         CompletableFuture<IndexState> previous = waiters.put(id, waiter);
         if (previous != null) {
             var _ = waiter.thenAccept(previous::complete);
         }
-        if (!tasks.execute(() -> await(id, waiter, null))) finish(id, waiter, NO_INDEX);
+        if (!tasks.execute(() -> await(id, waiter, null))) finish(id, waiter, IndexState.NONE);
         return waiter.copy();
     }
 
@@ -180,7 +155,7 @@ public final class CodeIndexer implements AutoCloseable {
             }
         } catch (RuntimeException unavailable) {
             logSkipped(id, unavailable);
-            finish(id, waiter, NO_INDEX);
+            finish(id, waiter, IndexState.NONE);
         }
     }
 

@@ -208,17 +208,13 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     }
 
     /**
-     * Adds the state of these indexes to the progress of the vector indexes. An undeclared index
-     * that cannot be built is no problem, because no request could remove it.
+     * Returns BUILDING while an index is missing, and otherwise NONE. An undeclared index that
+     * cannot be built is no problem, because no request could remove it.
      */
-    public IndexState addTo(IndexState vectors, long liveRows) {
+    public IndexState state(long liveRows) {
         IndexState.Problem failure = problem;
-        if (isComplete() || (failure != null && !lacksDeclared())) return vectors;
-        return new IndexState(
-                IndexState.Phase.BUILDING,
-                liveRows,
-                vectors.linked(),
-                vectors.problem() == null ? failure : vectors.problem());
+        if (isComplete() || (failure != null && !lacksDeclared())) return IndexState.NONE;
+        return new IndexState(IndexState.Phase.BUILDING, liveRows, 0, failure);
     }
 
     /** Returns the number of rows that builds have read, once for each index. */

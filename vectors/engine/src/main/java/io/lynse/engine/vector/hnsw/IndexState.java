@@ -1,6 +1,8 @@
 package io.lynse.engine.vector.hnsw;
 
 import io.lynse.engine.vector.hnsw.merge.GraphPlan;
+import io.lynse.model.collection.CollectionPart;
+import io.lynse.model.collection.CollectionPart.IndexPhase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,30 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
      */
     public record Problem(Cause cause, String text) {}
 
+    /** The progress of all indexes of a collection, as a node reports it. */
+    public record Report(IndexState progress, boolean lacksFieldIndexes) {
+        public CollectionPart toPart(long rows, long tombstones) {
+            IndexPhase phase =
+                    switch (progress.phase) {
+                        case NONE, FAILED -> IndexPhase.EXACT;
+                        case BUILDING -> IndexPhase.BUILDING;
+                        case READY -> IndexPhase.READY;
+                    };
+            long live = rows - tombstones;
+            return new CollectionPart(
+                    rows,
+                    tombstones,
+                    phase,
+                    phase == IndexPhase.EXACT ? live : Math.min(live, progress.unlinked()),
+                    progress.problem == null ? null : progress.problem.text,
+                    phase == IndexPhase.BUILDING && lacksFieldIndexes);
+        }
+
+        public String text() {
+            return progress.text(lacksFieldIndexes ? ", field indexes are incomplete" : "");
+        }
+    }
+
     public static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
 
     /** Scanning fewer rows takes about a millisecond, which does not justify another member. */
@@ -76,27 +102,28 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
                 && unlinked() >= Math.max(COLD_ROWS_MIN, linked / COLD_DIVISOR);
     }
 
-    /** Combines the progress of two indexes of the same rows. The less complete one counts. */
+    /**
+     * Adds the state of another index of the collection. The result is BUILDING if either index is.
+     * In all other respects, the first index that exists takes precedence.
+     */
     public IndexState and(IndexState other) {
         if (phase == Phase.NONE) return other;
-        if (other.phase == Phase.NONE) return this;
-        return new IndexState(
-                other.phase == Phase.BUILDING ? other.phase : phase,
-                rows,
-                Math.min(linked, other.linked),
-                problem == null ? other.problem : problem);
+        Phase combined = other.phase == Phase.BUILDING ? other.phase : phase;
+        return new IndexState(combined, rows, linked, problem).orProblem(other.problem);
     }
 
-    /**
-     * Returns a human-readable summary, which {@link io.lynse.model.collection.CollectionPart}
-     * parses.
-     */
+    /** Adds a problem, unless this state already has one. */
+    public IndexState orProblem(@Nullable Problem other) {
+        return problem == null ? new IndexState(phase, rows, linked, other) : this;
+    }
+
+    /** Returns a summary. Coordinators up to release 0.6.0 parse its wording. */
     public String text() {
         return text("");
     }
 
     /** Returns the summary with further details, which precede any problem. */
-    public String text(String details) {
+    private String text(String details) {
         String summary =
                 switch (phase) {
                     case NONE, FAILED -> "exact";

@@ -2,6 +2,7 @@ package io.lynse.engine.derived.files;
 
 import static io.lynse.engine.IndexedWorkload.BATCH_ROWS;
 import static io.lynse.engine.IndexedWorkload.KEYS;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -262,7 +263,7 @@ class IndexFilesIT {
         count("n = 1");
         count("n = 2");
 
-        await().until(() -> test.engine().indexReport(id).equals("exact"));
+        await().until(() -> test.engine().indexReport(id).text().equals("exact"));
         assertThat(indexFiles()).as("the sparse index and the declared one").hasSize(2);
     }
 

@@ -159,14 +159,6 @@ public final class GraphMerges {
         return graphs;
     }
 
-    /** Adds the current problem of the graphs to a state without one. */
-    public IndexState withGraphProblem(IndexState state) {
-        IndexState.Problem problem = state.problem() == null ? graphs.problem() : null;
-        return problem == null
-                ? state
-                : new IndexState(state.phase(), state.rows(), state.linked(), problem);
-    }
-
     private long rowsMax() {
         return builds.memory().buildRowsMax(requested.dimensionMax(dimension));
     }
