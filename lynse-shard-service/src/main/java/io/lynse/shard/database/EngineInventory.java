@@ -48,11 +48,11 @@ public final class EngineInventory implements CollectionInventory, IndexInventor
 
     @Override
     public Map<String, List<IndexSummary>> indexes(CollectionInfo collection, Deadline deadline) {
-        return Map.of(GROUP, engine.describeIndexes(collection.generation(), deadline));
+        return Map.of(GROUP, engine.indexes().describe(collection.generation(), deadline));
     }
 
     static CollectionPart part(Engine engine, CollectionId id) {
         CollectionStats stats = engine.stats(id, false);
-        return engine.indexReport(id).toPart(stats.rows(), stats.tombstones());
+        return engine.indexes().report(id).toPart(stats.rows(), stats.tombstones());
     }
 }

@@ -69,7 +69,7 @@ final class EngineMaintenance implements MaintenanceOperations {
         }
         store(collection, setting, deadline);
         IndexState state =
-                IndexBuildWaiter.await(engine.indexBuilt(collection), deadline)
+                IndexBuildWaiter.await(engine.indexes().built(collection), deadline)
                         .orElseThrow(
                                 () ->
                                         new LynseException(
@@ -79,7 +79,8 @@ final class EngineMaintenance implements MaintenanceOperations {
                                                                         ? ""
                                                                         : mode.text() + " ")
                                                                 + "is not built yet ("
-                                                                + engine.indexState(collection)
+                                                                + engine.indexes()
+                                                                        .state(collection)
                                                                         .text()
                                                                 + "); the build continues in the"
                                                                 + " background")));

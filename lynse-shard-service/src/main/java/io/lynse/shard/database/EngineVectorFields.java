@@ -81,7 +81,7 @@ final class EngineVectorFields implements VectorFieldOperations {
                 true,
                 deadline);
         if (mode.usesCodes()
-                && IndexBuildWaiter.await(engine.codeIndexesBuilt(collection), deadline)
+                && IndexBuildWaiter.await(engine.indexes().codesBuilt(collection), deadline)
                         .isEmpty()) {
             throw new LynseException(
                     new LynseError.OutcomeUnknown(

@@ -506,7 +506,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                                     .setDeclarationsHash(declared)
                                     .build();
                     if (request.getWithIndexes()) {
-                        var indexes = engine.describeIndexes(id, Deadlines.untilCancelled());
+                        var indexes = engine.indexes().describe(id, Deadlines.untilCancelled());
                         state =
                                 state.toBuilder()
                                         .addAllIndexes(
@@ -551,8 +551,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         CollectionId collection = collection(request.getCollectionId());
         Deadline wait = Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
         IndexState state =
-                IndexBuildWaiter.await(engine.indexBuilt(collection), wait)
-                        .orElseGet(() -> engine.indexState(collection));
+                IndexBuildWaiter.await(engine.indexes().built(collection), wait)
+                        .orElseGet(() -> engine.indexes().state(collection));
         return IndexReport.newBuilder()
                 .setBuilding(state.phase() == IndexState.Phase.BUILDING)
                 .setFailed(state.phase() == IndexState.Phase.FAILED)

@@ -49,7 +49,7 @@ public final class IndexMetrics implements MultiCollector {
         if (serving.isEmpty()) return MetricSnapshots.of();
         Map<Labels, IndexStats> all = statsByCollection(serving);
         // All engines of a process share these limits.
-        double heapMax = (double) serving.firstEntry().getValue().indexHeapMax();
+        double heapMax = (double) serving.firstEntry().getValue().indexes().heapMax();
         Map<String, BudgetUsage> budgets = serving.firstEntry().getValue().health().indexMemory();
         return MetricSnapshots.of(
                 states(all),
@@ -77,7 +77,7 @@ public final class IndexMetrics implements MultiCollector {
                         try {
                             all.put(
                                     member.merge(labels(info.name())),
-                                    engine.indexStats(info.id()));
+                                    engine.indexes().stats(info.id()));
                         } catch (LynseException unavailable) {
                             // The collection was just dropped or is corrupt. Export the others.
                         }

@@ -296,9 +296,9 @@ class EngineDatabasesIT {
                         IndexMode.parse("HNSW-COS").orElseThrow(),
                         IndexParameters.NONE,
                         deadline());
-        IndexState state = engine.indexState(backend.catalog().describeCollection(NAME).id());
+        IndexState state = engine.indexes().state(backend.catalog().describeCollection(NAME).id());
         assertThat(state).isEqualTo(new IndexState(IndexState.Phase.READY, 3_000, 3_000, null));
-        assertThat(engine.indexBuilds().completed()).isEqualTo(1);
+        assertThat(engine.indexes().builds().completed()).isEqualTo(1);
     }
 
     @Test

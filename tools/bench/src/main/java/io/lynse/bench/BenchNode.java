@@ -144,7 +144,7 @@ final class BenchNode implements AutoCloseable {
      */
     void awaitIndexes() {
         while (true) {
-            IndexState state = engine.indexProgress(COLLECTION);
+            IndexState state = engine.indexes().progress(COLLECTION);
             if (state.phase() != IndexState.Phase.BUILDING) return;
             if (state.problem() != null)
                 throw new BenchFailedException("an index cannot be built: " + state.problem());

@@ -26,7 +26,7 @@ final class HnswTrial {
         StageCpu before = cpu.read();
         long startNanos = System.nanoTime();
         setIndex(MODE);
-        IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
+        IndexState state = node.engine().indexes().built(BenchNode.COLLECTION).join();
         if (state.phase() != IndexState.Phase.READY) {
             throw new BenchFailedException("the graph build failed: " + state.text());
         }

@@ -141,7 +141,7 @@ final class IndexesBenchCommand implements Callable<Integer> {
         node.reopen();
         long startNanos = System.nanoTime();
         setIndex(node, mode);
-        IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
+        IndexState state = node.engine().indexes().built(BenchNode.COLLECTION).join();
         if (state.phase() == IndexState.Phase.FAILED) {
             throw new BenchFailedException("the build of " + mode + " failed: " + state.text());
         }
@@ -165,7 +165,7 @@ final class IndexesBenchCommand implements Callable<Integer> {
                     millis.median(),
                     rate,
                     buildSeconds,
-                    node.engine().indexBytes() / 1e6);
+                    node.engine().indexes().bytes() / 1e6);
         }
     }
 

@@ -202,7 +202,7 @@ final class SearchBenchCommand implements Callable<Integer> {
                         .setCollectionId(BenchNode.COLLECTION.value())
                         .setIndex(setting)
                         .build());
-        IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
+        IndexState state = node.engine().indexes().built(BenchNode.COLLECTION).join();
         if (state.phase() == IndexState.Phase.FAILED) {
             throw new BenchFailedException("the index build failed: " + state.text());
         }

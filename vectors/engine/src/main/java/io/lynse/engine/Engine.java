@@ -6,17 +6,12 @@ import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.derived.files.IndexDeclarations;
-import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.read.PurgeScan;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
-import io.lynse.engine.vector.hnsw.GraphBuildCounter;
-import io.lynse.engine.vector.hnsw.IndexState;
-import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.attachment.SparseStatistics;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
@@ -26,11 +21,9 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.collection.CollectionId;
-import io.lynse.model.collection.CollectionProperties;
 import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.filter.Condition;
 import io.lynse.model.filter.RowSelection;
-import io.lynse.model.index.IndexSummary;
 import io.lynse.model.page.PageRequest;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
@@ -73,7 +66,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -94,7 +86,7 @@ public final class Engine implements AutoCloseable {
     private final boolean ownsResources;
     private final LocalReplica replica;
     private final EngineHealth health;
-    private final IndexDeclarations declarations;
+    private final EngineIndexes indexes;
     private final InFlightWrites inFlightWrites = new InFlightWrites();
 
     private Engine(
@@ -106,7 +98,7 @@ public final class Engine implements AutoCloseable {
             @Nullable DatasetFormat secondFormat) {
         this.resources = resources;
         this.ownsResources = ownsResources;
-        declarations = new IndexDeclarations(resources.indexDecoder);
+        var declarations = new IndexDeclarations(resources.indexDecoder);
         var vectors =
                 new VectorFormat(settings, storage.space(), resources, declarations, observer);
         replica =
@@ -115,6 +107,7 @@ public final class Engine implements AutoCloseable {
                         secondFormat == null ? vectors : new CombinedFormat(vectors, secondFormat),
                         resources.storage);
         health = new EngineHealth(replica, resources);
+        indexes = new EngineIndexes(replica, resources, declarations);
     }
 
     /**
@@ -233,6 +226,10 @@ public final class Engine implements AutoCloseable {
 
     public EngineHealth health() {
         return health;
+    }
+
+    public EngineIndexes indexes() {
+        return indexes;
     }
 
     public NodeId nodeId() {
@@ -661,152 +658,6 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns the current state of the collection's index.
-     *
-     * @throws LynseException NotFound or Unavailable
-     */
-    public IndexState indexState(CollectionId id) {
-        VectorDataset dataset = dataset();
-        return dataset.collections.get(id).indexState().and(dataset.codeIndexer.state(id));
-    }
-
-    /**
-     * Returns how many of the live rows are indexed, as of the last applied entry. Unlike in {@link
-     * #indexState}, the phase is BUILDING whenever a build is due or running, or a graph is being
-     * loaded.
-     *
-     * @throws LynseException NotFound or Unavailable
-     */
-    public IndexState indexProgress(CollectionId id) {
-        VectorDataset dataset = dataset();
-        var collection = dataset.collections.get(id);
-        try (var view = collection.view()) {
-            IndexState graph = collection.indexProgress(view);
-            IndexState codes = dataset.codeIndexer.progress(id, view);
-            IndexState all =
-                    graph.and(codes).and(collection.storedIndexes().state(view.counts().live()));
-            if (codes.phase() == IndexState.Phase.NONE) return all;
-            // The vector index that covers fewer rows determines the count.
-            long linked = Math.min(all.linked(), codes.linked());
-            return new IndexState(all.phase(), all.rows(), linked, all.problem());
-        } catch (IOException failure) {
-            throw collection.reportFailure(failure);
-        } catch (InternalError unreadable) {
-            throw ViewRunner.reportUnreadable(collection, unreadable);
-        }
-    }
-
-    /**
-     * Describes each vector and index of a collection, including removed vectors that are still
-     * stored.
-     *
-     * @throws LynseException NotFound, Unavailable or DeadlineExceeded
-     */
-    public List<IndexSummary> describeIndexes(CollectionId id, Deadline deadline) {
-        VectorDataset dataset = dataset();
-        return dataset.views.readMatching(
-                id,
-                null,
-                RequestMemory.unbounded(),
-                deadline,
-                rows ->
-                        new IndexSurvey(
-                                        dataset.views.record(id),
-                                        dataset.collections.get(id),
-                                        rows.view(),
-                                        resources)
-                                .run());
-    }
-
-    /** Replaces the index declarations from the cluster metadata. They are not stored. */
-    public void declareIndexes(Map<CollectionId, CollectionProperties> properties) {
-        declarations.assign(properties);
-    }
-
-    /**
-     * Returns the {@link #indexProgress} that the node reports to coordinators and clients.
-     *
-     * @throws LynseException NotFound or Unavailable
-     */
-    public IndexState.Report indexReport(CollectionId id) {
-        boolean lacksFieldIndexes = storedIndexes(id).lacksDeclared();
-        IndexState progress = indexProgress(id);
-        // Rows leave their graphs during a purge, so the indexes are not ready before it ends.
-        if (!RemovedVectors.unpurged(catalog().properties(id)).isEmpty())
-            progress = progress.and(new IndexState(IndexState.Phase.BUILDING, 0, 0, null));
-        return new IndexState.Report(progress, lacksFieldIndexes);
-    }
-
-    /**
-     * Returns whether searches are slower than usual, because the index is being built or loaded.
-     *
-     * @throws LynseException NotFound or Unavailable
-     */
-    public boolean isIndexCold(CollectionId id) {
-        return indexState(id).phase() == IndexState.Phase.BUILDING
-                || dataset().collections.get(id).isLoadingGraph()
-                || indexProgress(id).isFarBehind();
-    }
-
-    /**
-     * Waits asynchronously for the index that is requested as of the last applied entry.
-     *
-     * @return a future that completes when the index is ready, its build has failed, or the
-     *     collection is dropped. The state's phase gives the outcome.
-     * @throws LynseException NotFound or Unavailable
-     */
-    public CompletableFuture<IndexState> indexBuilt(CollectionId id) {
-        VectorDataset dataset = dataset();
-        return dataset.collections
-                .get(id)
-                .indexBuilt()
-                .thenCombine(dataset.codeIndexer.built(id), IndexState::and);
-    }
-
-    /** Like {@link #indexBuilt}, but does not wait for a graph. */
-    public CompletableFuture<IndexState> codeIndexesBuilt(CollectionId id) {
-        return dataset().codeIndexer.built(id);
-    }
-
-    /**
-     * Returns statistics for the collection's index. Does not block.
-     *
-     * @throws LynseException NotFound or Unavailable
-     */
-    public IndexStats indexStats(CollectionId id) {
-        VectorDataset dataset = dataset();
-        IndexStats graph = dataset.reads.indexStats(id);
-        IndexState codes = dataset.codeIndexer.state(id);
-        IndexState vectors = graph.state().and(codes);
-        return new IndexStats(
-                vectors.orProblem(storedIndexes(id).state(vectors.rows()).problem()),
-                graph.builds(),
-                graph.unlinked() + codes.unlinked());
-    }
-
-    /**
-     * Returns the memory of the quantized vectors, code indexes and graphs of all engines of the
-     * process.
-     */
-    public long indexBytes() {
-        return resources.quantizedVectors.bytes()
-                + resources.codeIndexes.bytes()
-                + resources.graphBuilds.loadedBytes();
-    }
-
-    /**
-     * Returns the node's graph build counts since startup, and the progress of the running build.
-     */
-    public GraphBuildCounter.Counts indexBuilds() {
-        return resources.graphBuilds.counts();
-    }
-
-    /** Returns the heap in bytes that one graph build may use. */
-    public long indexHeapMax() {
-        return resources.graphBuilds.heapMax();
-    }
-
-    /**
      * Takes and pins a checkpoint, so that a plain copy of the directory is recoverable, and trims
      * the log that it covers. Blocks.
      *
@@ -837,10 +688,6 @@ public final class Engine implements AutoCloseable {
     /** Requests a background flush. */
     public void requestFlush(CollectionId id) {
         dataset().collections.get(id).requestFlush();
-    }
-
-    public StoredIndexes storedIndexes(CollectionId id) {
-        return dataset().collections.get(id).storedIndexes();
     }
 
     public QuantizedVectorCache quantizedCache() {

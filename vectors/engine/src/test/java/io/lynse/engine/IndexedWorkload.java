@@ -85,7 +85,7 @@ public final class IndexedWorkload {
         var test = new TestEngine(Path.of(arguments[0]));
         var id = new CollectionId(Long.parseLong(arguments[1]));
         var workload = new IndexedWorkload(test, id, Long.parseLong(arguments[2]));
-        test.engine().storedIndexes(id).declare(KEYS);
+        test.engine().indexes().stored(id).declare(KEYS);
         while (!System.out.checkError()) {
             workload.change();
             System.out.println("@flushing");

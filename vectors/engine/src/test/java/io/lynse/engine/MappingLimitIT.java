@@ -2,6 +2,7 @@ package io.lynse.engine;
 
 import static io.lynse.engine.IndexedWorkload.BATCH_ROWS;
 import static io.lynse.engine.IndexedWorkload.KEYS;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -67,7 +68,7 @@ class MappingLimitIT {
     void queriesScanUntilIndexFilesCanBeMapped() throws IOException {
         try (var test = new TestEngine(directory)) {
             CollectionId id = test.create("c");
-            test.engine().storedIndexes(id).declare(KEYS);
+            test.engine().indexes().stored(id).declare(KEYS);
             var workload = new IndexedWorkload(test, id, 1);
             workload.write(0, BATCH_ROWS);
             test.engine().flush();
@@ -75,7 +76,7 @@ class MappingLimitIT {
 
             budget.capLimit(1);
             test.reopen();
-            test.engine().storedIndexes(id).declare(KEYS);
+            test.engine().indexes().stored(id).declare(KEYS);
             assertThat(IndexedWorkload.answers(test.engine(), id, 1)).isEqualTo(indexed);
             assertThat(mappedFiles()).noneMatch(line -> line.endsWith(".index"));
 
@@ -83,13 +84,13 @@ class MappingLimitIT {
             workload.change();
             test.compact(id);
             test.engine().flush();
-            await().until(() -> test.engine().indexProgress(id).problem() != null);
+            await().until(() -> test.engine().indexes().progress(id).problem() != null);
             await().until(() -> mappedFiles().isEmpty());
             Map<String, Object> scanned = IndexedWorkload.answers(test.engine(), id, 2);
 
             restoreLimit();
-            await().until(test.engine().storedIndexes(id)::isComplete);
-            assertThat(test.engine().indexProgress(id).problem()).isNull();
+            await().until(test.engine().indexes().stored(id)::isComplete);
+            assertThat(test.engine().indexes().progress(id).problem()).isNull();
             test.reopen();
             assertThat(IndexedWorkload.answers(test.engine(), id, 2)).isEqualTo(scanned);
         }
@@ -106,10 +107,10 @@ class MappingLimitIT {
                             .toArray(float[][]::new);
             test.add(id, Ids.range(0, rows.length), rows);
             test.setIndex(id, "HNSW-IP", 16, 32);
-            test.engine().indexBuilt(id).join();
+            test.engine().indexes().built(id).join();
 
             assertThat(topScores(test, id)).containsExactly(2_100, 2_099, 2_098, 2_097);
-            assertThat(test.engine().indexProgress(id).problem()).isNotNull();
+            assertThat(test.engine().indexes().progress(id).problem()).isNotNull();
             await().until(() -> mappedFiles().isEmpty());
         }
     }

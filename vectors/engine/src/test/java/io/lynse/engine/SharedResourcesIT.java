@@ -149,7 +149,7 @@ class SharedResourcesIT {
         assertThat(engine.hasRow(id, new RowId.IntId(1))).isTrue();
 
         writer.setIndex(id, "HNSW-L2", false);
-        assertThat(engine.indexBuilt(id)).succeedsWithin(Duration.ofMinutes(2));
+        assertThat(engine.indexes().built(id)).succeedsWithin(Duration.ofMinutes(2));
 
         var checksum = new CompletableFuture<StateChecksum>();
         engine.log().setChecksumListener((_, sum) -> checksum.complete(sum));

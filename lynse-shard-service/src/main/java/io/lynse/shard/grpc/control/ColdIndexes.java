@@ -62,7 +62,7 @@ public final class ColdIndexes {
 
     private boolean isCold(CollectionId collection) {
         try {
-            return engine.isIndexCold(collection);
+            return engine.indexes().isCold(collection);
         } catch (LynseException droppedOrCorrupt) {
             return true;
         }

@@ -36,7 +36,7 @@ public final class ReceivedDeclarations {
     public synchronized void accept(DeclareIndexesRequest request) {
         // A coordinator with older metadata would delete the files of a new index.
         if (request.getMetaEpoch() < metaEpoch) return;
-        engine.declareIndexes(Replies.decode("collections", () -> properties(request)));
+        engine.indexes().declare(Replies.decode("collections", () -> properties(request)));
         metaEpoch = request.getMetaEpoch();
         hash = request.getDeclarationsHash();
     }

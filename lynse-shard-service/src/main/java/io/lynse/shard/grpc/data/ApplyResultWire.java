@@ -64,7 +64,7 @@ public final class ApplyResultWire {
      * @throws LynseException NotFound if the collection has been dropped
      */
     public static CollectionState collectionState(CollectionStats stats, Engine engine) {
-        var report = engine.indexReport(stats.info().id());
+        var report = engine.indexes().report(stats.info().id());
         return Wire.state(stats).toBuilder()
                 .setIndexState(report.text())
                 .setIndexProgress(

@@ -202,7 +202,7 @@ class GrowthIT {
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> engine.indexProgress(id).phase() == IndexState.Phase.READY);
+                .until(() -> engine.indexes().progress(id).phase() == IndexState.Phase.READY);
     }
 
     private int newCohort() {
@@ -253,7 +253,7 @@ class GrowthIT {
         for (int from = 0; from < rows; from += SMALL) writeBatch(rows, from, random);
         engine.checkpoint();
         awaitIndexes(idOf(rows));
-        assertThat(engine.indexProgress(idOf(rows)).unlinked()).isZero();
+        assertThat(engine.indexes().progress(idOf(rows)).unlinked()).isZero();
     }
 
     /** Uses the native API, because Qdrant's API cannot write the unnamed sparse vector. */

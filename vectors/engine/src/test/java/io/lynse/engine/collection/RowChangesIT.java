@@ -403,7 +403,7 @@ class RowChangesIT {
     void aGraphSearchFindsAPatchedRowOnceAtItsNewPosition() {
         apply(put(Ids.range(0, 1_100), 1));
         engine.setIndex(id, "HNSW-L2", 8, 32);
-        engine.engine().indexBuilt(id).join();
+        engine.engine().indexes().built(id).join();
 
         apply(move(5, -100, 0));
         apply(new RowChange.Patch(Ids.of(0), SET_X, List.of(), null));
@@ -487,7 +487,7 @@ class RowChangesIT {
                         WriteKind.UPSERT, Vectors.of(vectors), Ids.range(0, rows), FieldBlock.NONE);
         apply(new RowChange.Replace(batch, changes, Presence.ANY, null));
         engine.setIndex(id, mode, false);
-        engine.engine().indexBuilt(id).join();
+        engine.engine().indexes().built(id).join();
 
         Metric metric = IndexMode.parse(mode).orElseThrow().metric();
         int k = Math.min(5, withVector);

@@ -83,7 +83,7 @@ class VectorPurgeIT {
                                     null,
                                     FieldBlock.NONE));
             both.forEach(each -> each.apply(EntryType.WRITE_ROWS, late));
-            assertThat(primary.engine().indexReport(id).text()).startsWith("building");
+            assertThat(primary.engine().indexes().report(id).text()).startsWith("building");
 
             var scan = new PurgeScan(MAIN);
             int purged = 0;
@@ -123,7 +123,7 @@ class VectorPurgeIT {
             Fields large = Fields.of(Map.of("text", "word ".repeat(250_000)));
             test.add(id, Ids.range(0, 1), List.of(large), new float[] {1});
             test.engine().flush();
-            var indexes = test.engine().storedIndexes(id);
+            var indexes = test.engine().indexes().stored(id);
             indexes.recordScan(SparseIndexKey.of("kept"), ROWS);
             indexes.recordScan(SparseIndexKey.of("s"), ROWS);
             indexes.recordScan(new MultivectorIndexKey("m", DIMENSION), ROWS);

@@ -232,7 +232,7 @@ final class CorruptionChild {
                 engine,
                 new Op.Write(id, WriteKind.ADD, null, vectors, List.of(), model.lsn() << 16));
         submit(engine, new Op.Index(id));
-        engine.indexBuilt(id).join();
+        engine.indexes().built(id).join();
         return id;
     }
 

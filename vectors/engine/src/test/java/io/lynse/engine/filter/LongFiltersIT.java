@@ -73,7 +73,7 @@ class LongFiltersIT {
                             .setCollectionId(id.value())
                             .setIndex(index)
                             .build());
-            assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(rows);
+            assertThat(engine.engine().indexes().built(id).join().linked()).isEqualTo(rows);
 
             Query.Options ten = new Query.Options(10, false, 0);
             Query.Options plain = ten.where(new Condition("any_in('v', 'large')"));

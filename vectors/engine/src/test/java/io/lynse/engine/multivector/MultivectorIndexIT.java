@@ -207,7 +207,7 @@ class MultivectorIndexIT {
 
     /** Waits for all builds, and returns the number of rows that they have read. */
     private long analyzedRows() {
-        StoredIndexes indexes = engine.engine().storedIndexes(id);
+        StoredIndexes indexes = engine.engine().indexes().stored(id);
         await().atMost(Duration.ofMinutes(2)).until(indexes::isComplete);
         return indexes.analyzedRows();
     }

@@ -261,7 +261,7 @@ class IndexedScoringIT {
         } else {
             apply(new AttachmentChange.Define(field, true));
         }
-        assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(indexed);
+        assertThat(engine.engine().indexes().built(id).join().linked()).isEqualTo(indexed);
         engine.setDeleted(id, Ids.range(0, 200), true);
         add(set, indexed, indexed + UNFLUSHED, field);
     }

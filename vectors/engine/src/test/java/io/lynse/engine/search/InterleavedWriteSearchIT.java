@@ -111,7 +111,7 @@ class InterleavedWriteSearchIT {
                         id, new RowBatch(WriteKind.ADD, set.rows(at, to), null, FieldBlock.NONE));
             }
             engine.setIndex(id, mode, false);
-            engine.engine().indexBuilt(id).join();
+            engine.engine().indexes().built(id).join();
             engine.engine().checkpoint();
 
             // Warms up the JIT and builds the quantized vectors.

@@ -28,14 +28,14 @@ class SearchAfterRestartIT {
             CollectionId id = engine.create("c");
             engine.bulkAdd(id, rows);
             engine.setIndex(id, "HNSW-L2", 8, 32);
-            engine.engine().indexBuilt(id).join();
+            engine.engine().indexes().built(id).join();
             engine.engine().checkpoint();
 
             Deadline wait = Deadline.after(Collection.GRAPH_WAIT_MAX);
             engine.reopen();
             var query = new Query(rows[7], new Query.Options(1, false, 0));
             assertThat(engine.engine().search(id, query).ids()).isEqualTo(Ids.of(7));
-            assertThat(!engine.engine().isIndexCold(id) || wait.passed()).isTrue();
+            assertThat(!engine.engine().indexes().isCold(id) || wait.passed()).isTrue();
         }
     }
 }

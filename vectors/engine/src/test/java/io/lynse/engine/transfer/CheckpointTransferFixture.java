@@ -147,7 +147,8 @@ public abstract class CheckpointTransferFixture {
                     .isEqualTo(expected.search(info.id(), query).ids().toList());
         }
         AttachmentAssertions.assertMatches(receiver, withAttachments, attached);
-        assertThat(receiver.indexBuilt(graph).join().phase()).isEqualTo(IndexState.Phase.READY);
+        assertThat(receiver.indexes().built(graph).join().phase())
+                .isEqualTo(IndexState.Phase.READY);
     }
 
     static Rows head(Engine engine, CollectionId id) {

@@ -76,10 +76,15 @@ class CheckpointTransferIT extends CheckpointTransferFixture {
         sourceNode.add(graph, Ids.range(1000, GRAPH_ROWS), rows(GRAPH_ROWS));
         sourceNode.engine().flush();
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> sourceNode.engine().indexState(graph).linked() == GRAPH_ROWS + 300);
+                .until(
+                        () ->
+                                sourceNode.engine().indexes().state(graph).linked()
+                                        == GRAPH_ROWS + 300);
         CheckpointTransfers.replace(sourceNode.engine(), receiver);
-        assertThat(receiver.indexState(graph).linked()).isEqualTo(GRAPH_ROWS + 300);
-        assertThat(receiver.indexStats(graph).builds().started()).as("graphs built here").isZero();
+        assertThat(receiver.indexes().state(graph).linked()).isEqualTo(GRAPH_ROWS + 300);
+        assertThat(receiver.indexes().stats(graph).builds().started())
+                .as("graphs built here")
+                .isZero();
         assertSameContents();
     }
 

@@ -65,10 +65,10 @@ class IndexMemoryIT {
 
             test.setIndex(id, "HNSW-L2", 8, 16);
 
-            assertThat(engine.indexBuilt(id).join().linked()).isEqualTo(ROWS);
-            assertThat(engine.indexBuilds().completed()).isEqualTo(2);
-            assertThat(engine.indexState(id).phase()).isEqualTo(IndexState.Phase.READY);
-            assertThat(engine.indexState(id).problem())
+            assertThat(engine.indexes().built(id).join().linked()).isEqualTo(ROWS);
+            assertThat(engine.indexes().builds().completed()).isEqualTo(2);
+            assertThat(engine.indexes().state(id).phase()).isEqualTo(IndexState.Phase.READY);
+            assertThat(engine.indexes().state(id).problem())
                     .extracting(IndexState.Problem::cause)
                     .isEqualTo(IndexState.Cause.MEMORY);
             assertThat(engine.health().indexMemory())
@@ -92,7 +92,7 @@ class IndexMemoryIT {
             CollectionId id = test.create("c", DIMENSION, ElementType.FLOAT32);
             test.bulkAdd(id, Arrays.copyOf(rows(), SEGMENT_ROWS));
             test.setIndex(id, "HNSW-L2", 8, 16);
-            test.engine().indexBuilt(id).join();
+            test.engine().indexes().built(id).join();
             test.engine().checkpoint();
         }
         // The first pass begins at the start, and does not end at this rate.

@@ -209,19 +209,19 @@ class CodeIndexIT {
         Hits before = search(id, query, TOP);
 
         engine.reopen();
-        await().until(() -> engine.engine().indexState(id).linked() == ROWS);
+        await().until(() -> engine.engine().indexes().state(id).linked() == ROWS);
         assertThat(search(id, query, TOP).ids().toList()).isEqualTo(before.ids().toList());
 
         engine.add(id, Ids.range(ROWS, 3_000), generate(3_000, this::clustered));
         engine.engine().checkpoint();
-        await().until(() -> engine.engine().indexState(id).linked() == ROWS + 3_000);
-        assertThat(engine.engine().indexProgress(id))
+        await().until(() -> engine.engine().indexes().state(id).linked() == ROWS + 3_000);
+        assertThat(engine.engine().indexes().progress(id))
                 .isEqualTo(new IndexState(Phase.READY, ROWS + 3_000, ROWS + 3_000, null));
 
-        assertThat(engine.engine().indexBytes()).isPositive();
+        assertThat(engine.engine().indexes().bytes()).isPositive();
         engine.setIndex(id, "FLAT-L2", false);
-        assertThat(engine.engine().indexState(id).phase()).isEqualTo(Phase.NONE);
-        await().until(() -> engine.engine().indexBytes() == 0);
+        assertThat(engine.engine().indexes().state(id).phase()).isEqualTo(Phase.NONE);
+        await().until(() -> engine.engine().indexes().bytes() == 0);
     }
 
     @Test
@@ -233,7 +233,7 @@ class CodeIndexIT {
             CollectionId id = create(ElementType.FLOAT32, generate(ROWS, this::clustered));
             engine.setIndex(id, "IVF-L2", false);
 
-            IndexState state = engine.engine().indexBuilt(id).join();
+            IndexState state = engine.engine().indexes().built(id).join();
 
             assertThat(state.phase()).isEqualTo(Phase.FAILED);
             assertThat(state.problem()).isNotNull();
@@ -253,7 +253,7 @@ class CodeIndexIT {
         List<float[]> vectors = Arrays.asList(generate(4_000, this::clustered));
         apply(id, new AttachmentChange.Named(field, Ids.range(1_500, 4_000).toList(), vectors));
         engine.setDeleted(id, Ids.range(2_000, 500), true);
-        assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(4_000);
+        assertThat(engine.engine().indexes().built(id).join().linked()).isEqualTo(4_000);
         Function<Query, Hits> search =
                 query ->
                         engine.engine()
@@ -317,7 +317,7 @@ class CodeIndexIT {
                         .setCollectionId(id.value())
                         .setIndex(setting)
                         .build());
-        IndexState state = engine.engine().indexBuilt(id).join();
+        IndexState state = engine.engine().indexes().built(id).join();
         assertThat(state.phase()).isEqualTo(Phase.READY);
         return state;
     }

@@ -153,7 +153,7 @@ class IndexFilesIT {
         Map<String, Object> expected = answers(SEED);
 
         test.setIndex(id, "HNSW-L2", 4, 8);
-        test.engine().indexBuilt(id).join();
+        test.engine().indexes().built(id).join();
 
         assertThat(answers(SEED)).isEqualTo(expected);
         assertThat(resources.segmentIndexes.scannedRows()).isZero();
@@ -228,7 +228,7 @@ class IndexFilesIT {
         for (Path file : indexFiles()) Files.write(file, new byte[400], StandardOpenOption.WRITE);
 
         test.setIndex(id, "HNSW-L2", 4, 8);
-        test.engine().indexBuilt(id).join();
+        test.engine().indexes().built(id).join();
 
         assertThat(indexedAnswers(SEED)).isEqualTo(expected);
     }
@@ -243,11 +243,11 @@ class IndexFilesIT {
 
         indexes().declare(Set.of(new FieldIndexKey(FieldPath.of("padding"))));
 
-        await().until(() -> test.engine().indexProgress(id).problem() != null);
+        await().until(() -> test.engine().indexes().progress(id).problem() != null);
         assertThat(answers(SEED)).isEqualTo(expected);
         disk.freeBytes = disk.totalBytes();
         await().until(indexes()::isComplete);
-        assertThat(test.engine().indexProgress(id).problem()).isNull();
+        assertThat(test.engine().indexes().progress(id).problem()).isNull();
     }
 
     @Test
@@ -263,7 +263,7 @@ class IndexFilesIT {
         count("n = 1");
         count("n = 2");
 
-        await().until(() -> test.engine().indexReport(id).text().equals("exact"));
+        await().until(() -> test.engine().indexes().report(id).text().equals("exact"));
         assertThat(indexFiles()).as("the sparse index and the declared one").hasSize(2);
     }
 
@@ -295,7 +295,7 @@ class IndexFilesIT {
     }
 
     private StoredIndexes indexes() {
-        return test.engine().storedIndexes(id);
+        return test.engine().indexes().stored(id);
     }
 
     private void writeSegments(int count) {
@@ -346,7 +346,7 @@ class IndexFilesIT {
                 new TestEngine(
                         unindexed, LogSettings.DEFAULT, FlushObserver.NONE, new AdjustableDisk())) {
             Map<String, Object> answers = IndexedWorkload.answers(scan.engine(), id, seed);
-            assertThat(scan.engine().storedIndexes(id).analyzedRows()).isZero();
+            assertThat(scan.engine().indexes().stored(id).analyzedRows()).isZero();
             return answers;
         }
     }

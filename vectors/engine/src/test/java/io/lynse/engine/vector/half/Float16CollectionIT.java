@@ -88,7 +88,7 @@ class Float16CollectionIT {
         engine.setDeleted(id, Ids.of(deleted), true);
         engine.compact(id);
         engine.setIndex(id, "HNSW-L2", false);
-        assertThat(engine.engine().indexBuilt(id).join().linked())
+        assertThat(engine.engine().indexes().built(id).join().linked())
                 .isEqualTo((long) REPETITIONS * ROWS - deleted.length);
         assertStored(
                 id, LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 != 3));
@@ -145,12 +145,12 @@ class Float16CollectionIT {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT16);
         engine.add(id, Ids.range(0, 2_500), gaussian(2_500));
         engine.setIndex(id, "HNSW-COS", false);
-        assertThat(engine.engine().indexBuilt(id).join().phase()).isEqualTo(Phase.READY);
+        assertThat(engine.engine().indexes().built(id).join().phase()).isEqualTo(Phase.READY);
         float[][] later = gaussian(2_500);
         engine.add(id, Ids.range(2_500, 2_500), later);
         engine.engine().flush();
         await().atMost(Duration.ofMinutes(2))
-                .until(() -> engine.engine().indexState(id).linked() > 2_500);
+                .until(() -> engine.engine().indexes().state(id).linked() > 2_500);
         for (int row = 0; row < later.length; row += 50) {
             Hits nearest =
                     engine.engine()

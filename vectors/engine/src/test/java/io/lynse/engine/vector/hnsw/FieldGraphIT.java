@@ -172,11 +172,14 @@ class FieldGraphIT {
         engine.engine().checkpoint();
 
         engine.reopen();
-        await().until(() -> engine.engine().indexState(id).linked() == FIRST + 2_100);
+        await().until(() -> engine.engine().indexes().state(id).linked() == FIRST + 2_100);
         built();
-        assertThat(engine.engine().indexBuilds().started()).as("builds after the restart").isZero();
-        assertThat(engine.engine().indexProgress(id).phase()).isEqualTo(IndexState.Phase.READY);
-        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
+        assertThat(engine.engine().indexes().builds().started())
+                .as("builds after the restart")
+                .isZero();
+        assertThat(engine.engine().indexes().progress(id).phase())
+                .isEqualTo(IndexState.Phase.READY);
+        assertThat(engine.engine().indexes().progress(id).unlinked()).isZero();
         assertThat(recall(this::gaussian, TOP)).isLessThan(0.9);
 
         apply(
@@ -185,7 +188,7 @@ class FieldGraphIT {
                                 IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE),
                         true));
         assertThat(recall(this::gaussian, TOP)).isOne();
-        await().until(() -> engine.engine().indexBytes() == 0);
+        await().until(() -> engine.engine().indexes().bytes() == 0);
         assertThat(graphFiles()).isEmpty();
     }
 
@@ -194,7 +197,7 @@ class FieldGraphIT {
         create("HNSW-L2", POOR, ElementType.FLOAT32, generate(2_000, this::gaussian));
         built();
 
-        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
+        assertThat(engine.engine().indexes().progress(id).unlinked()).isZero();
     }
 
     @Test
@@ -220,7 +223,7 @@ class FieldGraphIT {
                 new AttachmentChange.Define(
                         field.withIndex(field.indexMode(), IndexParameters.NONE), true));
 
-        assertThat(engine.engine().indexProgress(id).unlinked()).isZero();
+        assertThat(engine.engine().indexes().progress(id).unlinked()).isZero();
         built();
         assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
         await().until(() -> graphFiles().size() == 1);
@@ -237,7 +240,7 @@ class FieldGraphIT {
         engine = new TestEngine(directory);
 
         assertThat(built().linked()).isEqualTo(FIRST + 2_100);
-        assertThat(engine.engine().indexBuilds().completed()).isOne();
+        assertThat(engine.engine().indexes().builds().completed()).isOne();
         assertThat(recall(this::gaussian, TOP)).isBetween(0.1, 0.9);
     }
 
@@ -256,7 +259,7 @@ class FieldGraphIT {
         apply(new AttachmentChange.Named(field, added.toList(), generate(2_100, this::gaussian)));
 
         assertThat(built().linked()).isEqualTo(FIRST + 5_100);
-        assertThat(engine.engine().indexBuilds().insertions()).isEqualTo(5_100);
+        assertThat(engine.engine().indexes().builds().insertions()).isEqualTo(5_100);
         assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
     }
 
@@ -269,12 +272,12 @@ class FieldGraphIT {
         engine.upsert(id, Ids.range(FIRST, 3_000), main);
         engine.setIndex(id, "HNSW-L2", 8, 16);
         built();
-        GraphBuildCounter.Counts before = engine.engine().indexBuilds();
+        GraphBuildCounter.Counts before = engine.engine().indexes().builds();
 
         engine.upsert(id, Ids.range(FIRST, 2_000), Arrays.copyOf(main, 2_000));
 
         assertThat(built().unlinked()).isZero();
-        GraphBuildCounter.Counts after = engine.engine().indexBuilds();
+        GraphBuildCounter.Counts after = engine.engine().indexes().builds();
         assertThat(after.completed()).isEqualTo(before.completed() + 2);
         assertThat(after.insertions()).isEqualTo(before.insertions());
         assertThat(recall(this::gaussian, TOP)).isGreaterThanOrEqualTo(0.95);
@@ -322,8 +325,11 @@ class FieldGraphIT {
     private IndexState built() {
         engine.engine().checkpoint();
         await().atMost(Duration.ofMinutes(2))
-                .until(() -> engine.engine().indexProgress(id).phase() == IndexState.Phase.READY);
-        return engine.engine().indexState(id);
+                .until(
+                        () ->
+                                engine.engine().indexes().progress(id).phase()
+                                        == IndexState.Phase.READY);
+        return engine.engine().indexes().state(id);
     }
 
     private Hits search(float[] query, Query.Options options) {

@@ -63,7 +63,7 @@ class GraphHeapEstimateIT {
         private static void run(Path directory) {
             byte[] requests = new byte[(int) (Runtime.getRuntime().maxMemory() / 4)];
             try (var engine = new TestEngine(directory)) {
-                long bytes = engine.engine().indexHeapMax();
+                long bytes = engine.engine().indexes().heapMax();
                 int rows =
                         (int) (bytes / (GraphHeapEstimate.bytes(1_000_000, 2) / 1_000_000.0)) - 1;
                 CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
@@ -78,7 +78,7 @@ class GraphHeapEstimateIT {
                 awaitLinkedRows(engine, id, rows);
 
                 engine.setIndex(id, "HNSW-L2", 16, CANDIDATES);
-                IndexState rejected = engine.engine().indexBuilt(id).join();
+                IndexState rejected = engine.engine().indexes().built(id).join();
                 System.out.println(rejected.text());
                 assertThat(rejected.phase()).isEqualTo(Phase.FAILED);
                 assertThat(rejected.problem())
@@ -102,10 +102,10 @@ class GraphHeapEstimateIT {
         }
 
         private static void awaitLinkedRows(TestEngine engine, CollectionId id, int rows) {
-            IndexState state = engine.engine().indexState(id);
+            IndexState state = engine.engine().indexes().state(id);
             for (int seconds = 0; state.linked() < rows && seconds < 240; seconds++) {
                 sleepASecond();
-                state = engine.engine().indexState(id);
+                state = engine.engine().indexes().state(id);
             }
             assertThat(state).isEqualTo(new IndexState(Phase.READY, rows, rows, null));
             System.out.println(state.text());

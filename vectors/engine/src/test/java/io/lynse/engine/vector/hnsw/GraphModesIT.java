@@ -2,6 +2,7 @@ package io.lynse.engine.vector.hnsw;
 
 import static io.lynse.engine.vector.hnsw.HnswFixture.K;
 import static io.lynse.engine.vector.hnsw.HnswFixture.ROWS;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,18 +39,19 @@ class GraphModesIT {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = fixture.createFilled(engine);
             HnswFixture.build(engine, id, mode);
-            long loaded = engine.engine().indexBytes();
+            long loaded = engine.engine().indexes().bytes();
             assertThat(loaded).isGreaterThan((long) ROWS * HnswFixture.DIMENSION);
             assertThat(fixture.recall(engine, id, metric)).isGreaterThanOrEqualTo(0.95);
 
             engine.engine().checkpoint();
             engine.reopen();
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> engine.engine().indexBytes() == loaded);
-            assertThat(engine.engine().indexBuilds().started()).isZero();
+                    .until(() -> engine.engine().indexes().bytes() == loaded);
+            assertThat(engine.engine().indexes().builds().started()).isZero();
 
             engine.drop(id);
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBytes() == 0);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.engine().indexes().bytes() == 0);
         }
     }
 
@@ -74,7 +76,7 @@ class GraphModesIT {
             CollectionId id = engine.create("c", dimension, ElementType.FLOAT32);
             engine.bulkAdd(id, Arrays.copyOf(vectors, ROWS));
             HnswFixture.build(engine, id, "HNSW-" + metric);
-            assertThat(engine.engine().indexBytes()).isPositive();
+            assertThat(engine.engine().indexes().bytes()).isPositive();
             var exact = new Query.Options(K, false, 0, OptionalDouble.of(1e30));
             long found = 0;
             for (float[] query : Arrays.copyOfRange(vectors, ROWS, vectors.length)) {
@@ -104,14 +106,15 @@ class GraphModesIT {
                 int[] ids = fixture.random.ints(0, rows).distinct().limit(changed).toArray();
                 float[][] replacements = fixture.vectors(changed);
                 for (int i = 0; i < changed; i++) vectors[ids[i]] = replacements[i];
-                long builds = engine.engine().indexBuilds().completed();
+                long builds = engine.engine().indexes().builds().completed();
                 engine.upsert(id, Ids.of(IntStream.of(ids).asLongStream().toArray()), replacements);
                 engine.engine().checkpoint();
                 await().atMost(Duration.ofMinutes(2))
                         .until(
                                 () ->
-                                        engine.engine().indexBuilds().completed() > builds
-                                                && engine.engine().indexState(id).linked() == rows);
+                                        engine.engine().indexes().builds().completed() > builds
+                                                && engine.engine().indexes().state(id).linked()
+                                                        == rows);
             }
             assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
             assertThat(

@@ -61,7 +61,7 @@ class HnswDeletionsIT {
         id = engine.create("c", DIMENSION, ElementType.FLOAT32);
         engine.bulkAdd(id, VECTORS);
         engine.setIndex(id, "HNSW-L2", false);
-        assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(ROWS);
+        assertThat(engine.engine().indexes().built(id).join().linked()).isEqualTo(ROWS);
     }
 
     @AfterEach
@@ -117,7 +117,9 @@ class HnswDeletionsIT {
     private static void deleteAndAssertRecall(long[] deleted, boolean flushed) {
         engine.setDeleted(id, Ids.of(deleted), true);
         if (flushed) engine.engine().checkpoint();
-        assertThat(engine.engine().indexState(id).linked()).as("the graph is kept").isEqualTo(ROWS);
+        assertThat(engine.engine().indexes().state(id).linked())
+                .as("the graph is kept")
+                .isEqualTo(ROWS);
         int live = ROWS - deleted.length;
         for (int k : new int[] {K, live / 20, live / 2, live, live + 1}) {
             assertThat(

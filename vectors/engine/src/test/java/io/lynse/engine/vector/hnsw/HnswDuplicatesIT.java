@@ -109,10 +109,10 @@ class HnswDuplicatesIT {
         engine.compact(id);
         assertFirstDuplicatesAre(16);
 
-        long builds = engine.engine().indexBuilds().completed();
+        long builds = engine.engine().indexes().builds().completed();
         write(ROWS, 2 * ROWS, this::mixed);
         engine.engine().checkpoint();
-        await().until(() -> engine.engine().indexBuilds().completed() > builds);
+        await().until(() -> engine.engine().indexes().builds().completed() > builds);
         HnswFixture.awaitBuilt(engine, id);
         engine.reopen();
         assertFirstDuplicatesAre(16);

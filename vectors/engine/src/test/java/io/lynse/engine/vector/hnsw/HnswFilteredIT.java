@@ -80,7 +80,7 @@ class HnswFilteredIT {
                             .setCollectionId(id.value())
                             .setIndex(setting)
                             .build());
-            assertThat(engine.engine().indexBuilt(id).join().linked())
+            assertThat(engine.engine().indexes().built(id).join().linked())
                     .isEqualTo(set.base().count());
             assertThat(narrowBeamRecall(engine.engine(), id, set))
                     .as("recall with a beam too narrow to find every neighbor")

@@ -61,16 +61,16 @@ public final class HnswFixture {
                         .setIndex(setting)
                         .build());
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> engine.engine().indexBuilds().linked() > 0);
+                .until(() -> engine.engine().indexes().builds().linked() > 0);
     }
 
     /** Starts a build that lasts long enough to be interrupted, and short enough to be awaited. */
     static void startLongBuild(TestEngine engine, CollectionId id) {
-        long started = engine.engine().indexBuilds().started();
+        long started = engine.engine().indexes().builds().started();
         engine.setIndex(id, "HNSW-L2", 200, 3_200);
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> engine.engine().indexBuilds().started() > started);
+                .until(() -> engine.engine().indexes().builds().started() > started);
     }
 
     public static void build(TestEngine engine, CollectionId id, String mode) {
@@ -79,7 +79,7 @@ public final class HnswFixture {
     }
 
     public static void awaitBuilt(TestEngine engine, CollectionId id) {
-        IndexState built = engine.engine().indexBuilt(id).join();
+        IndexState built = engine.engine().indexes().built(id).join();
         assertThat(built.phase()).isEqualTo(Phase.READY);
         assertThat(built.linked()).isEqualTo(built.rows());
     }

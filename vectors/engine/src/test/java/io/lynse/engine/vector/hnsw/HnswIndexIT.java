@@ -2,6 +2,7 @@ package io.lynse.engine.vector.hnsw;
 
 import static io.lynse.engine.vector.hnsw.HnswFixture.ROWS;
 import static io.lynse.engine.vector.hnsw.HnswFixture.build;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -47,7 +48,7 @@ class HnswIndexIT {
             CollectionId id = hnsw.createFilled(test);
             build(test, id, "HNSW-L2");
             test.bulkAdd(id, hnsw.vectors(10));
-            assertThat(engine.indexProgress(id))
+            assertThat(engine.indexes().progress(id))
                     .isEqualTo(new IndexState(Phase.READY, ROWS + 10, ROWS, null));
 
             // A node runs one build at a time.
@@ -55,17 +56,18 @@ class HnswIndexIT {
                     test.create("blocker", HnswFixture.DIMENSION, ElementType.FLOAT32);
             test.bulkAdd(blocker, hnsw.vectors(ROWS));
             HnswFixture.startSlowBuild(test, blocker);
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.indexBuilds().started() == 2);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.indexes().builds().started() == 2);
             test.bulkAdd(id, hnsw.vectors(3 * ROWS));
-            assertThat(engine.indexProgress(id))
+            assertThat(engine.indexes().progress(id))
                     .isEqualTo(new IndexState(Phase.BUILDING, 4 * ROWS + 10, ROWS, null));
-            assertThat(engine.isIndexCold(id)).isTrue();
+            assertThat(engine.indexes().isCold(id)).isTrue();
 
             test.setIndex(blocker, null, false);
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> engine.indexProgress(id).phase() == Phase.READY);
-            assertThat(engine.indexProgress(id).unlinked()).isZero();
-            assertThat(engine.isIndexCold(id)).isFalse();
+                    .until(() -> engine.indexes().progress(id).phase() == Phase.READY);
+            assertThat(engine.indexes().progress(id).unlinked()).isZero();
+            assertThat(engine.indexes().isCold(id)).isFalse();
         }
     }
 
@@ -75,7 +77,7 @@ class HnswIndexIT {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             engine.setIndex(id, null, false);
-            assertThat(engine.engine().indexState(id).phase()).isEqualTo(Phase.NONE);
+            assertThat(engine.engine().indexes().state(id).phase()).isEqualTo(Phase.NONE);
             assertThat(hnsw.recall(engine, id, Metric.IP)).isEqualTo(1.0);
         }
     }
@@ -90,7 +92,7 @@ class HnswIndexIT {
             build(engine, id, "HNSW-L2");
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
             build(engine, id, "HNSW-IP");
-            assertThat(engine.engine().indexBuilds().completed()).isEqualTo(2);
+            assertThat(engine.engine().indexes().builds().completed()).isEqualTo(2);
             assertThat(hnsw.recall(engine, id, Metric.IP)).isGreaterThanOrEqualTo(0.95);
             build(engine, id, "HNSW-COS");
             assertThat(hnsw.recall(engine, id, Metric.COSINE)).isGreaterThanOrEqualTo(0.95);
@@ -103,7 +105,7 @@ class HnswIndexIT {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             build(engine, id, "HNSW-L2");
-            assertThat(engine.engine().indexBuilds().started()).isEqualTo(1);
+            assertThat(engine.engine().indexes().builds().started()).isEqualTo(1);
         }
     }
 
@@ -114,11 +116,11 @@ class HnswIndexIT {
     void changingTheMetricReplacesRunningBuild() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createWithSlowBuild(engine);
-            var first = engine.engine().indexBuilt(id);
+            var first = engine.engine().indexes().built(id);
             build(engine, id, "HNSW-IP");
             assertThat(first.join()).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
-            assertThat(engine.engine().indexBuilds().completed()).isEqualTo(1);
-            assertThat(engine.engine().indexBuilds().failed()).isZero();
+            assertThat(engine.engine().indexes().builds().completed()).isEqualTo(1);
+            assertThat(engine.engine().indexes().builds().failed()).isZero();
             assertThat(hnsw.recall(engine, id, Metric.IP)).isGreaterThanOrEqualTo(0.95);
         }
     }
@@ -129,7 +131,7 @@ class HnswIndexIT {
             CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.setIndex(id, null, false);
             build(engine, id, "HNSW-L2");
-            assertThat(engine.engine().indexBuilds().completed()).isEqualTo(1);
+            assertThat(engine.engine().indexes().builds().completed()).isEqualTo(1);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }
     }
@@ -145,12 +147,12 @@ class HnswIndexIT {
                     engine.create("second", HnswFixture.DIMENSION, ElementType.FLOAT32);
             engine.bulkAdd(second, hnsw.vectors(ROWS));
             engine.setIndex(second, "HNSW-L2", false);
-            var built = engine.engine().indexBuilt(second);
+            var built = engine.engine().indexes().built(second);
             engine.setIndex(second, null, false);
             assertThat(built).succeedsWithin(Duration.ofSeconds(30));
             engine.drop(first);
             build(engine, second, "HNSW-IP");
-            assertThat(engine.engine().indexBuilds().completed()).isEqualTo(1);
+            assertThat(engine.engine().indexes().builds().completed()).isEqualTo(1);
         }
     }
 
@@ -160,9 +162,9 @@ class HnswIndexIT {
             CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.setIndex(id, null, false);
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> engine.engine().indexBuilds().rows() == 0);
-            assertThat(engine.engine().indexBuilds().completed()).isZero();
-            assertThat(engine.engine().indexBuilt(id).join().phase()).isEqualTo(Phase.NONE);
+                    .until(() -> engine.engine().indexes().builds().rows() == 0);
+            assertThat(engine.engine().indexes().builds().completed()).isZero();
+            assertThat(engine.engine().indexes().built(id).join().phase()).isEqualTo(Phase.NONE);
         }
     }
 
@@ -170,10 +172,10 @@ class HnswIndexIT {
     void aDropDoesNotWaitForTheBuild() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createWithSlowBuild(engine);
-            var built = engine.engine().indexBuilt(id);
+            var built = engine.engine().indexes().built(id);
             engine.drop(id);
             assertThat(built).succeedsWithin(Duration.ofMinutes(1));
-            assertThat(engine.engine().indexBuilds().completed()).isZero();
+            assertThat(engine.engine().indexes().builds().completed()).isZero();
             engine.engine().checkpoint();
             assertThat(directory.resolve("collections").resolve(id.toString())).doesNotExist();
         }
@@ -185,7 +187,7 @@ class HnswIndexIT {
             CollectionId id = hnsw.createFilled(engine);
             HnswFixture.startLongBuild(engine, id);
             engine.reopen();
-            IndexState built = engine.engine().indexBuilt(id).join();
+            IndexState built = engine.engine().indexes().built(id).join();
             assertThat(built).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
         }
     }
@@ -200,7 +202,7 @@ class HnswIndexIT {
             LiveCopy.of(directory, crashed);
         }
         try (var engine = new TestEngine(crashed)) {
-            assertThat(engine.engine().indexBuilt(id).join())
+            assertThat(engine.engine().indexes().built(id).join())
                     .isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
         }
     }
@@ -222,8 +224,8 @@ class HnswIndexIT {
             Path crashed = temporary.resolve("crashed");
             LiveCopy.of(directory, crashed);
             try (var again = new TestEngine(crashed)) {
-                assertThat(again.engine().indexState(id).linked()).isEqualTo(ROWS);
-                assertThat(again.engine().indexBuilds().started()).isZero();
+                assertThat(again.engine().indexes().state(id).linked()).isEqualTo(ROWS);
+                assertThat(again.engine().indexes().builds().started()).isZero();
             }
         }
     }

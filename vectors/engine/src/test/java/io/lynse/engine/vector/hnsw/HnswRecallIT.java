@@ -88,7 +88,7 @@ class HnswRecallIT {
             CollectionId id = engine.create("c", EmbeddingSet.DIMENSION, elements);
             write(engine, id, set, 0, all - added);
             engine.setIndex(id, mode, false);
-            IndexState built = engine.engine().indexBuilt(id).join();
+            IndexState built = engine.engine().indexes().built(id).join();
             assertThat(built.phase()).isEqualTo(Phase.READY);
             assertThat(built.linked()).isEqualTo(all - added);
             assertThat(recall(engine, id, set)).as("built").isGreaterThanOrEqualTo(RECALL_MIN);
@@ -113,7 +113,7 @@ class HnswRecallIT {
                     .isGreaterThanOrEqualTo(RECALL_MIN);
 
             engine.reopen();
-            assertThat(engine.engine().indexState(id).linked())
+            assertThat(engine.engine().indexes().state(id).linked())
                     .as("the graph is available right after the restart")
                     .isPositive();
             assertThat(recall(engine, id, set))

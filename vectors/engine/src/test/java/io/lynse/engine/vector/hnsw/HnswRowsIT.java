@@ -5,6 +5,7 @@ import static io.lynse.engine.vector.hnsw.HnswFixture.K;
 import static io.lynse.engine.vector.hnsw.HnswFixture.ROWS;
 import static io.lynse.engine.vector.hnsw.HnswFixture.build;
 import static io.lynse.engine.vector.hnsw.HnswFixture.nearest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -105,7 +106,7 @@ class HnswRowsIT {
             engine.bulkAdd(id, hnsw.vectors(ROWS));
             engine.engine().checkpoint(); // flushes the memtable
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> engine.engine().indexState(id).linked() == 2 * ROWS);
+                    .until(() -> engine.engine().indexes().state(id).linked() == 2 * ROWS);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }
     }
@@ -199,7 +200,7 @@ class HnswRowsIT {
                 for (long row : removed) rows.remove(row);
                 compare(engine, id, Metric.L2, rows);
             }
-            assertThat(engine.engine().indexBuilds().completed()).isZero();
+            assertThat(engine.engine().indexes().builds().completed()).isZero();
 
             HnswFixture.startLongBuild(engine, id);
             put(
@@ -208,7 +209,7 @@ class HnswRowsIT {
                     rows,
                     WriteKind.UPSERT,
                     hnsw.random.longs(300, 0, ROWS + 400).distinct().toArray());
-            assertThat(engine.engine().indexBuilt(id).join().linked()).isPositive();
+            assertThat(engine.engine().indexes().built(id).join().linked()).isPositive();
             for (int step = 0; step < 20; step++) compare(engine, id, Metric.L2, rows);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }

@@ -60,11 +60,11 @@ class MappedGraphsIT {
             add(test, id, 0, data);
             add(test, id, ROWS, data);
             test.setIndex(id, "HNSW-" + metric, 16, 48);
-            assertThat(test.engine().indexBuilt(id).join().linked()).isEqualTo(2 * ROWS);
+            assertThat(test.engine().indexes().built(id).join().linked()).isEqualTo(2 * ROWS);
             test.setDeleted(id, Ids.range(0, 100), true);
 
             await().atMost(Duration.ofMinutes(1)).until(() -> graphBytes(test) == 0);
-            assertThat(test.engine().indexState(id).problem()).isNull();
+            assertThat(test.engine().indexes().state(id).problem()).isNull();
             assertThat(recall(test, id, data, TOP)).isGreaterThanOrEqualTo(0.95);
             assertThat(recall(test, id, data, TOP.where(new Condition("tenant = 1")))).isOne();
         }
@@ -87,7 +87,7 @@ class MappedGraphsIT {
             Hits found = test.engine().search(id, query);
             assertThat(found.ids().toList()).isEqualTo(expected.ids().toList());
             assertThat(found.scores()).isEqualTo(expected.scores());
-            assertThat(test.engine().indexBuilds().started()).isZero();
+            assertThat(test.engine().indexes().builds().started()).isZero();
         }
     }
 
@@ -101,7 +101,7 @@ class MappedGraphsIT {
                         id,
                         "HNSW-L2",
                         IndexParameters.newBuilder().setEfConstruction(32).setOnDisk(onDisk));
-                test.engine().indexBuilt(id).join();
+                test.engine().indexes().built(id).join();
 
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> (graphBytes(test) == 0) == (onDisk == 1));
@@ -114,7 +114,7 @@ class MappedGraphsIT {
                                         TOP.where(new Condition("tenant = 1"))))
                         .isGreaterThanOrEqualTo(0.95);
             }
-            assertThat(test.engine().indexBuilds().started()).isOne();
+            assertThat(test.engine().indexes().builds().started()).isOne();
         }
     }
 
@@ -125,7 +125,7 @@ class MappedGraphsIT {
             id = test.create("c", DIMENSION, ElementType.FLOAT32);
             add(test, id, 0, HardData.CLUSTERS);
             test.setIndex(id, "HNSW-L2", 16, 32);
-            test.engine().indexBuilt(id).join();
+            test.engine().indexes().built(id).join();
         }
         Files.delete(graphFiles().getFirst());
         var aboveAnyDisk = new Watermarks(1L << 60, 1L << 60);
