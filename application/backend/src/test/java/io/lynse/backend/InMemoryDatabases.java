@@ -322,7 +322,8 @@ public final class InMemoryDatabases
                 stats.tombstones(),
                 CollectionPart.IndexPhase.EXACT,
                 stats.rows() - stats.tombstones(),
-                null);
+                null,
+                false);
     }
 
     @Override

@@ -151,7 +151,7 @@ class ReshardingOverviewTest {
     /** A later collection is larger. */
     private static CollectionOverview withMillionsOfRows(CollectionImage collection) {
         long rows = collection.id().value() * 1_000_000;
-        var part = new CollectionPart(rows, 0, CollectionPart.IndexPhase.EXACT, rows, null);
+        var part = new CollectionPart(rows, 0, CollectionPart.IndexPhase.EXACT, rows, null, false);
         return new CollectionOverview(collection.info(), List.of("sg0"), Map.of("sg0", part));
     }
 }

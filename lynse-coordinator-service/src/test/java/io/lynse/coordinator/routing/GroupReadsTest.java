@@ -129,11 +129,11 @@ class GroupReadsTest {
     @Test
     void anIndexIsReadyOnlyIfEveryInSyncMemberReportsIt() {
         assertThat(indexWithReplica(_ -> "ready, 88 of 90 rows"))
-                .isEqualTo(new CollectionPart(90, 0, IndexPhase.READY, 5, null));
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.READY, 5, null, false));
         assertThat(indexWithReplica(_ -> "building, scanning 70 rows"))
-                .isEqualTo(new CollectionPart(90, 0, IndexPhase.BUILDING, 70, null));
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.BUILDING, 70, null, false));
         assertThat(indexWithReplica(_ -> "exact: disk full"))
-                .isEqualTo(new CollectionPart(90, 0, IndexPhase.EXACT, 90, "disk full"));
+                .isEqualTo(new CollectionPart(90, 0, IndexPhase.EXACT, 90, "disk full", false));
         assertThat(indexWithReplica(_ -> fails(UNAVAILABLE)).indexPhase())
                 .isEqualTo(IndexPhase.BUILDING);
     }

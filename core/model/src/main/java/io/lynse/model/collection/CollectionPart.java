@@ -20,16 +20,6 @@ public record CollectionPart(
         @Nullable String indexProblem,
         boolean lacksFieldIndexes) {
 
-    /** Creates a part that has all its field indexes. */
-    public CollectionPart(
-            long rows,
-            long tombstones,
-            IndexPhase indexPhase,
-            long unindexedRows,
-            @Nullable String indexProblem) {
-        this(rows, tombstones, indexPhase, unindexedRows, indexProblem, false);
-    }
-
     /** How searches are served. A collection is in the first phase that any of its parts is in. */
     public enum IndexPhase {
         /** Searches are slower until the index is built, extended or loaded. */
