@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A collection as the metadata records it.
@@ -165,94 +166,33 @@ public record CollectionImage(
     }
 
     private CollectionImage with(Generation generation, @Nullable Resharding next) {
-        return new CollectionImage(
-                generation.id(),
-                name,
-                dimension,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                generation.table(),
-                nextId,
-                vectorFields,
-                aliases,
-                properties,
-                origin,
-                next);
+        return edit(
+                copy -> {
+                    copy.id = generation.id();
+                    copy.table = generation.table();
+                    copy.resharding = next;
+                });
     }
 
     CollectionImage withDimension(int fixed) {
-        return new CollectionImage(
-                id,
-                name,
-                fixed,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                table,
-                nextId,
-                vectorFields,
-                aliases,
-                properties,
-                origin,
-                resharding);
+        return edit(copy -> copy.dimension = fixed);
     }
 
     CollectionImage withDescription(String text) {
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                text,
-                indexMode,
-                indexParameters,
-                table,
-                nextId,
-                vectorFields,
-                aliases,
-                properties,
-                origin,
-                resharding);
+        return edit(copy -> copy.description = text);
     }
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
         if (removedVectors().hasMain()) return this;
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                mode,
-                parameters,
-                table,
-                nextId,
-                vectorFields,
-                aliases,
-                properties,
-                origin,
-                resharding);
+        return edit(
+                copy -> {
+                    copy.indexMode = mode;
+                    copy.indexParameters = parameters;
+                });
     }
 
     public CollectionImage withNextId(long next) {
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                table,
-                next,
-                vectorFields,
-                aliases,
-                properties,
-                origin,
-                resharding);
+        return edit(copy -> copy.nextId = next);
     }
 
     /** Adds a field, or replaces the one with the same name. */
@@ -260,62 +200,65 @@ public record CollectionImage(
         var fields = new ArrayList<>(vectorFields);
         fields.removeIf(old -> old.name().equals(field.name()));
         fields.add(field);
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                table,
-                nextId,
-                fields,
-                aliases,
-                properties,
-                origin,
-                resharding);
+        return edit(copy -> copy.vectorFields = fields);
     }
 
     CollectionImage withAliases(List<String> names) {
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                table,
-                nextId,
-                vectorFields,
-                names,
-                properties,
-                origin,
-                resharding);
+        return edit(copy -> copy.aliases = names);
     }
 
     /** Also drops the definitions and indexes of the vectors that the properties remove. */
     CollectionImage withProperties(CollectionProperties changed) {
         var removed = RemovedVectors.of(changed);
-        return new CollectionImage(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                removed.hasMain() ? IndexMode.DEFAULT : indexMode,
-                removed.hasMain() ? NO_PARAMETERS : indexParameters,
-                table,
-                nextId,
-                removed.remaining(vectorFields),
-                aliases,
-                changed,
-                origin,
-                resharding);
+        return edit(
+                copy -> {
+                    copy.indexMode = removed.hasMain() ? IndexMode.DEFAULT : indexMode;
+                    copy.indexParameters = removed.hasMain() ? NO_PARAMETERS : indexParameters;
+                    copy.vectorFields = removed.remaining(vectorFields);
+                    copy.properties = changed;
+                });
     }
 
     public RemovedVectors removedVectors() {
         return RemovedVectors.of(properties);
+    }
+
+    private CollectionImage edit(Consumer<Builder> change) {
+        var copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** A mutable copy of the components that can change. */
+    private final class Builder {
+        CollectionId id = id();
+        int dimension = dimension();
+        @Nullable String description = description();
+        @Nullable IndexMode indexMode = indexMode();
+        String indexParameters = indexParameters();
+        BucketTable table = table();
+        long nextId = nextId();
+        List<VectorField> vectorFields = vectorFields();
+        List<String> aliases = aliases();
+        CollectionProperties properties = properties();
+        @Nullable Resharding resharding = resharding();
+
+        CollectionImage build() {
+            return new CollectionImage(
+                    id,
+                    name,
+                    dimension,
+                    elementType,
+                    description,
+                    indexMode,
+                    indexParameters,
+                    table,
+                    nextId,
+                    vectorFields,
+                    aliases,
+                    properties,
+                    origin,
+                    resharding);
+        }
     }
 }

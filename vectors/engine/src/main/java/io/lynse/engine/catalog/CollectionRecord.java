@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The catalog record of one generation of a collection.
@@ -77,16 +78,7 @@ public record CollectionRecord(
     }
 
     public CollectionRecord withBlobsAfter(Lsn lsn) {
-        return new CollectionRecord(
-                info,
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                lsn,
-                aliases,
-                properties,
-                access);
+        return edit(copy -> copy.blobsAfter = lsn);
     }
 
     public @Nullable VectorField vectorField(String name) {
@@ -101,16 +93,7 @@ public record CollectionRecord(
         var fields = new ArrayList<>(vectorFields);
         fields.removeIf(other -> other.name().equals(field.name()));
         fields.add(field);
-        return new CollectionRecord(
-                info,
-                indexParameters,
-                created,
-                dimensionFixed,
-                fields,
-                blobsAfter,
-                aliases,
-                properties,
-                access);
+        return edit(copy -> copy.vectorFields = fields);
     }
 
     /**
@@ -122,86 +105,54 @@ public record CollectionRecord(
     }
 
     public CollectionRecord withDimension(int dimension, Lsn lsn) {
-        return new CollectionRecord(
-                new CollectionInfo(
-                        info.id(),
-                        info.name(),
-                        dimension,
-                        info.elementType(),
-                        info.description(),
-                        info.indexMode()),
-                indexParameters,
-                created,
-                lsn,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                properties,
-                access);
+        return edit(
+                copy -> {
+                    copy.info =
+                            new CollectionInfo(
+                                    info.id(),
+                                    info.name(),
+                                    dimension,
+                                    info.elementType(),
+                                    info.description(),
+                                    info.indexMode());
+                    copy.dimensionFixed = lsn;
+                });
     }
 
     public CollectionRecord withDescription(String description) {
-        return new CollectionRecord(
-                new CollectionInfo(
-                        info.id(),
-                        info.name(),
-                        info.dimension(),
-                        info.elementType(),
-                        description,
-                        info.indexMode()),
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                properties,
-                access);
+        return edit(
+                copy ->
+                        copy.info =
+                                new CollectionInfo(
+                                        info.id(),
+                                        info.name(),
+                                        info.dimension(),
+                                        info.elementType(),
+                                        description,
+                                        info.indexMode()));
     }
 
     public CollectionRecord withIndex(@Nullable IndexMode mode, IndexParameters parameters) {
-        return new CollectionRecord(
-                new CollectionInfo(
-                        info.id(),
-                        info.name(),
-                        info.dimension(),
-                        info.elementType(),
-                        info.description(),
-                        mode),
-                parameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                properties,
-                access);
+        return edit(
+                copy -> {
+                    copy.info =
+                            new CollectionInfo(
+                                    info.id(),
+                                    info.name(),
+                                    info.dimension(),
+                                    info.elementType(),
+                                    info.description(),
+                                    mode);
+                    copy.indexParameters = parameters;
+                });
     }
 
     CollectionRecord withAliases(List<String> names) {
-        return new CollectionRecord(
-                info,
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                names,
-                properties,
-                access);
+        return edit(copy -> copy.aliases = names);
     }
 
     public CollectionRecord withProperties(CollectionProperties changed) {
-        return new CollectionRecord(
-                info,
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                changed,
-                access);
+        return edit(copy -> copy.properties = changed);
     }
 
     public RemovedVectors removedVectors() {
@@ -211,49 +162,55 @@ public record CollectionRecord(
     /** Drops the definitions and indexes of the {@link #removedVectors}. */
     public CollectionRecord withoutRemovedVectors() {
         RemovedVectors removed = removedVectors();
-        var rest =
-                new CollectionRecord(
-                        info,
-                        indexParameters,
-                        created,
-                        dimensionFixed,
-                        removed.remaining(vectorFields),
-                        blobsAfter,
-                        aliases,
-                        properties,
-                        access);
+        var rest = edit(copy -> copy.vectorFields = removed.remaining(vectorFields));
         return removed.hasMain() ? rest.withIndex(IndexMode.DEFAULT, IndexParameters.NONE) : rest;
     }
 
     public CollectionRecord withAccess(CollectionAccess changed) {
-        return new CollectionRecord(
-                info,
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                properties,
-                changed);
+        return edit(copy -> copy.access = changed);
     }
 
     CollectionRecord visible() {
-        return new CollectionRecord(
-                new CollectionInfo(
-                        info.id(),
-                        info.name().visible(),
-                        info.dimension(),
-                        info.elementType(),
-                        info.description(),
-                        info.indexMode()),
-                indexParameters,
-                created,
-                dimensionFixed,
-                vectorFields,
-                blobsAfter,
-                aliases,
-                properties,
-                access);
+        return edit(
+                copy ->
+                        copy.info =
+                                new CollectionInfo(
+                                        info.id(),
+                                        info.name().visible(),
+                                        info.dimension(),
+                                        info.elementType(),
+                                        info.description(),
+                                        info.indexMode()));
+    }
+
+    private CollectionRecord edit(Consumer<Builder> change) {
+        var copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** A mutable copy of the components that can change. */
+    private final class Builder {
+        CollectionInfo info = info();
+        IndexParameters indexParameters = indexParameters();
+        Lsn dimensionFixed = dimensionFixed();
+        List<VectorField> vectorFields = vectorFields();
+        Lsn blobsAfter = blobsAfter();
+        List<String> aliases = aliases();
+        CollectionProperties properties = properties();
+        CollectionAccess access = access();
+
+        CollectionRecord build() {
+            return new CollectionRecord(
+                    info,
+                    indexParameters,
+                    created,
+                    dimensionFixed,
+                    vectorFields,
+                    blobsAfter,
+                    aliases,
+                    properties,
+                    access);
+        }
     }
 }
