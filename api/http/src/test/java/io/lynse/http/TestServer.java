@@ -87,7 +87,7 @@ public final class TestServer implements AutoCloseable {
             Class<?>... protocols) {
         ServiceInfo serviceInfo =
                 coordinator
-                        ? ServiceInfo.coordinator(() -> true)
+                        ? new ReadyCoordinatorInfo()
                         : ServiceInfo.node(Path.of("/data"), () -> true);
         var properties = new LinkedHashMap<String, Object>();
         properties.put("server.address", "127.0.0.1");

@@ -73,34 +73,6 @@ public record AlertRule(
         }
     }
 
-    /** Creates a rule with a native query. */
-    public AlertRule(
-            String name,
-            String query,
-            String condition,
-            List<String> groupBy,
-            long windowMillis,
-            long intervalMillis,
-            long forMillis,
-            long delayMillis,
-            Map<String, String> labels,
-            Map<String, String> annotations,
-            boolean enabled) {
-        this(
-                name,
-                query,
-                condition,
-                groupBy,
-                windowMillis,
-                intervalMillis,
-                forMillis,
-                delayMillis,
-                labels,
-                annotations,
-                enabled,
-                null);
-    }
-
     /**
      * Returns a LogQL rule. Its expression contains the condition, the groups and the time range.
      */

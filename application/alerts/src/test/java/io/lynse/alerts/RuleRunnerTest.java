@@ -1,10 +1,11 @@
 package io.lynse.alerts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.backend.saved.SavedObjects;
 import io.lynse.error.LynseException;
@@ -466,7 +467,8 @@ class RuleRunnerTest {
                         delaySeconds * 1000,
                         Map.of(),
                         Map.of(),
-                        enabled),
+                        enabled,
+                        null),
                 now * 1000,
                 DEADLINE);
     }

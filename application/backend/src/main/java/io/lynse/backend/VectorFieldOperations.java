@@ -121,15 +121,4 @@ public interface VectorFieldOperations {
             Deadline deadline) {
         return searchSparse(name, null, query, weighting, options, memory, reading, deadline);
     }
-
-    /** Searches the unnamed sparse vector with the query's values as given. */
-    default Hits searchSparse(
-            CollectionName name,
-            SparseVector query,
-            Query.Options options,
-            RequestMemory memory,
-            ReadContext reading,
-            Deadline deadline) {
-        return searchSparse(name, query, SparseWeighting.NONE, options, memory, reading, deadline);
-    }
 }

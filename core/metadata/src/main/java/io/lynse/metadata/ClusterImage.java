@@ -113,32 +113,6 @@ public record ClusterImage(
                 0);
     }
 
-    /** Creates an image without a topology. */
-    public ClusterImage(
-            String clusterId,
-            long metaEpoch,
-            int bucketCount,
-            Durability durability,
-            NavigableSet<String> databases,
-            NavigableMap<String, CollectionImage> collections,
-            Map<ShardGroupId, ShardGroupImage> groups,
-            long nextCollectionId,
-            LeaseImage lease,
-            Map<LeaseImage.Holder, CoordinatorImage> coordinators) {
-        this(
-                clusterId,
-                metaEpoch,
-                bucketCount,
-                durability,
-                databases,
-                collections,
-                groups,
-                nextCollectionId,
-                lease,
-                coordinators,
-                null);
-    }
-
     /**
      * Returns the image of a new, empty cluster of equal nodes. The groups are spread evenly over
      * the ingest hosts. The result does not depend on the order of {@code hosts}.

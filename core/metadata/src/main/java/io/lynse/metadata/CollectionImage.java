@@ -62,37 +62,6 @@ public record CollectionImage(
         }
     }
 
-    /** Creates a collection that was never resharded. */
-    public CollectionImage(
-            CollectionId id,
-            CollectionName name,
-            int dimension,
-            ElementType elementType,
-            @Nullable String description,
-            @Nullable IndexMode indexMode,
-            String indexParameters,
-            BucketTable table,
-            long nextId,
-            List<VectorField> vectorFields,
-            List<String> aliases,
-            CollectionProperties properties) {
-        this(
-                id,
-                name,
-                dimension,
-                elementType,
-                description,
-                indexMode,
-                indexParameters,
-                table,
-                nextId,
-                vectorFields,
-                aliases,
-                properties,
-                id,
-                null);
-    }
-
     /** Creates a collection without named vector fields, aliases and properties. */
     public CollectionImage(
             CollectionId id,
@@ -116,7 +85,9 @@ public record CollectionImage(
                 nextId,
                 List.of(),
                 List.of(),
-                CollectionProperties.NONE);
+                CollectionProperties.NONE,
+                id,
+                null);
     }
 
     public Optional<VectorField> vectorField(String fieldName) {

@@ -70,7 +70,9 @@ public final class DefinitionRules {
                                 0,
                                 definition.vectorFields(),
                                 List.of(),
-                                CollectionProperties.of(definition.properties()))));
+                                CollectionProperties.of(definition.properties()),
+                                new CollectionId(image.nextCollectionId()),
+                                null)));
     }
 
     static Decision changeProperties(

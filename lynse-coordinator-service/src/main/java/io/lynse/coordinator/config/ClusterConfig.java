@@ -67,6 +67,7 @@ public record ClusterConfig(
                     null,
                     null,
                     null,
+                    null,
                     null);
 
     /**
@@ -133,38 +134,6 @@ public record ClusterConfig(
                     "some nodes have http:// and some https:// addresses: use TLS on all nodes of a"
                             + " cluster, or on none");
         }
-    }
-
-    /** Creates the configuration of a cluster with configured shard groups. */
-    public ClusterConfig(
-            int bucketCount,
-            Durability durability,
-            List<Group> groups,
-            List<String> databases,
-            List<NodeAddress> owners,
-            @Nullable Path statePath,
-            @Nullable String apiKey,
-            @Nullable String shardApiKey,
-            @Nullable String coordinatorId,
-            @Nullable String coordinatorUri,
-            @Nullable Duration coordinatorLease,
-            @Nullable Integer jsonLimitMb,
-            @Nullable Integer payloadLimitMb) {
-        this(
-                bucketCount,
-                durability,
-                groups,
-                databases,
-                owners,
-                statePath,
-                apiKey,
-                shardApiKey,
-                coordinatorId,
-                coordinatorUri,
-                coordinatorLease,
-                jsonLimitMb,
-                payloadLimitMb,
-                null);
     }
 
     /** Returns the configuration of a cluster of equal nodes. */

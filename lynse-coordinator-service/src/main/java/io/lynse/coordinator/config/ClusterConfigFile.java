@@ -123,7 +123,8 @@ public final class ClusterConfigFile {
                 file.get("coordinator_uri").text(),
                 lease(file.get("coordinator_lease_secs")),
                 limit(file.get("json_limit_mb")),
-                limit(file.get("payload_limit_mb")));
+                limit(file.get("payload_limit_mb")),
+                null);
     }
 
     private static List<ClusterConfig.Group> groups(ConfigValue list) {

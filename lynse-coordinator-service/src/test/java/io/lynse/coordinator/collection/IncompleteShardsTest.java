@@ -114,7 +114,12 @@ class IncompleteShardsTest {
                 new CollectionInfo(SOURCE, recreated.name(), 4, ElementType.FLOAT32, null, null);
         var catalog =
                 new GroupCatalog(
-                        List.of("db"), List.of(dropped), Map.of(), Map.of(), Map.of(SOURCE, open));
+                        List.of("db"),
+                        List.of(dropped),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(SOURCE, open),
+                        Map.of());
 
         ShardRepairPlan plan =
                 ShardRepairPlan.of(
@@ -130,7 +135,7 @@ class IncompleteShardsTest {
                 access.keySet().stream()
                         .map(id -> new CollectionInfo(id, NAME, 4, ElementType.FLOAT32, null, null))
                         .toList();
-        var catalog = new GroupCatalog(List.of("db"), stored, Map.of(), Map.of(), access);
+        var catalog = new GroupCatalog(List.of("db"), stored, Map.of(), Map.of(), access, Map.of());
         return ((CatalogDiff.Comparison.Differs) CatalogDiff.between(image, SG0, catalog))
                 .repairs();
     }

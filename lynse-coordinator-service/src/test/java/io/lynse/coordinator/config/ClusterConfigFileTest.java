@@ -90,7 +90,8 @@ class ClusterConfigFileTest {
                                 "http://c:7637",
                                 Duration.ofMillis(2500),
                                 10,
-                                20));
+                                20,
+                                null));
         assertThat(config.toString()).doesNotContain("client", "\"shard\"");
         assertThat(config.firstImage("c").databases()).containsExactly("docs");
     }

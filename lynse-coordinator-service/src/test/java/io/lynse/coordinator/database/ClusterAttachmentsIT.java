@@ -496,7 +496,14 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
 
     private Hits searchSparse(ReadContext context) {
         return backend.vectorFields()
-                .searchSparse(DOCS, component(1), THREE, memory, context, deadline());
+                .searchSparse(
+                        DOCS,
+                        component(1),
+                        SparseWeighting.NONE,
+                        THREE,
+                        memory,
+                        context,
+                        deadline());
     }
 
     private void supportIdf() {

@@ -85,7 +85,7 @@ class FailoverPolicyTest {
                             STALE_REPLICAS,
                             Map.of(
                                     A,
-                                    new CandidateReport(
+                                    CandidateReports.of(
                                             false,
                                             new Epoch(7),
                                             new Epoch(6),
@@ -494,7 +494,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport serving(long epoch, long lsn) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 true,
                 new Epoch(epoch),
                 new Epoch(epoch),
@@ -505,7 +505,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport restarted(long epoch, long lsn) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false,
                 new Epoch(epoch),
                 new Epoch(epoch),
@@ -517,7 +517,7 @@ class FailoverPolicyTest {
 
     /** Returns the report of a primary that has seen its epoch but has not started serving. */
     private static CandidateReport notYetServing(long epoch, long lsn) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false,
                 new Epoch(epoch),
                 new Epoch(epoch - 1),
@@ -528,7 +528,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport corrupt(CandidateReport report) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 report.isServingPrimary(),
                 report.seenEpoch(),
                 report.ledEpoch(),
@@ -539,7 +539,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport incomplete(CandidateReport report) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 report.isServingPrimary(),
                 report.seenEpoch(),
                 report.ledEpoch(),
@@ -554,7 +554,7 @@ class FailoverPolicyTest {
                 report.isServingPrimary(),
                 report.seenEpoch(),
                 report.ledEpoch(),
-                report.lastLsn(),
+                CandidateReports.logUpTo(report.lastLsn()),
                 report.lostPrimary(),
                 report.integrity(),
                 false,
@@ -610,15 +610,16 @@ class FailoverPolicyTest {
                 report.isServingPrimary(),
                 report.seenEpoch(),
                 report.ledEpoch(),
-                report.lastLsn(),
+                CandidateReports.logUpTo(report.lastLsn()),
                 report.lostPrimary(),
                 report.integrity(),
                 true,
+                false,
                 report.problem());
     }
 
     private static CandidateReport lost(long epoch) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false,
                 new Epoch(epoch),
                 new Epoch(epoch),
@@ -629,7 +630,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport withoutPrimary(long epoch, long lsn) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false,
                 new Epoch(epoch),
                 new Epoch(0),
@@ -640,7 +641,7 @@ class FailoverPolicyTest {
     }
 
     private static CandidateReport following(long epoch, long lsn) {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false,
                 new Epoch(epoch),
                 new Epoch(0),

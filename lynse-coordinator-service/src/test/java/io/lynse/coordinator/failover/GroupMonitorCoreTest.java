@@ -225,10 +225,11 @@ class GroupMonitorCoreTest {
                                 true,
                                 new Epoch(7),
                                 new Epoch(7),
-                                new Lsn(41),
+                                CandidateReports.logUpTo(new Lsn(41)),
                                 false,
                                 DataIntegrity.INTACT,
                                 true,
+                                false,
                                 ""));
         var next =
                 new Promote(
@@ -279,7 +280,7 @@ class GroupMonitorCoreTest {
         var corrupt =
                 reported(
                         "node-a",
-                        new CandidateReport(
+                        CandidateReports.of(
                                 true,
                                 new Epoch(7),
                                 new Epoch(7),
@@ -539,7 +540,7 @@ class GroupMonitorCoreTest {
     private static Observation servingPrimary() {
         return reported(
                 "node-a",
-                new CandidateReport(
+                CandidateReports.of(
                         true,
                         new Epoch(7),
                         new Epoch(7),
@@ -556,7 +557,7 @@ class GroupMonitorCoreTest {
     private static Observation replicaWithoutPrimary() {
         return reported(
                 "node-b",
-                new CandidateReport(
+                CandidateReports.of(
                         false,
                         new Epoch(7),
                         Epoch.NONE,
@@ -567,7 +568,7 @@ class GroupMonitorCoreTest {
     }
 
     private static CandidateReport connectedReport() {
-        return new CandidateReport(
+        return CandidateReports.of(
                 false, new Epoch(7), Epoch.NONE, new Lsn(41), false, DataIntegrity.INTACT, "");
     }
 

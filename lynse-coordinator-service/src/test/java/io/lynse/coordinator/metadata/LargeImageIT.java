@@ -171,7 +171,8 @@ class LargeImageIT {
                 image.groups(),
                 image.nextCollectionId(),
                 image.lease(),
-                image.coordinators());
+                image.coordinators(),
+                null);
     }
 
     private static ClusterImage after(ClusterImage image, Command command) {

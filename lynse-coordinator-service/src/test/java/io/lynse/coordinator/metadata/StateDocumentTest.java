@@ -403,7 +403,8 @@ class StateDocumentTest {
                 IMAGE.groups(),
                 IMAGE.nextCollectionId(),
                 IMAGE.lease(),
-                IMAGE.coordinators());
+                IMAGE.coordinators(),
+                null);
     }
 
     @Test

@@ -65,7 +65,9 @@ class RestoredCatalogTest {
                                 known,
                                 List.of(field("audio"), field("image")),
                                 new CollectionId(9),
-                                List.of(field("dropped"))));
+                                List.of(field("dropped"))),
+                        Map.of(),
+                        Map.of());
         assertThat(RestoredCatalog.missingVectorFields(authority.image(), catalog))
                 .containsExactly(new Command.CreateVectorField(known, field("image")));
 

@@ -10,6 +10,7 @@ import io.lynse.model.cluster.NodeId;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +32,7 @@ class ClusterNodeInfoTest {
         var ownerFailed = new AtomicBoolean();
         var info =
                 new ClusterNodeInfo(
-                        ServiceInfo.coordinator(() -> true),
+                        ServiceInfo.node(Path.of("data"), () -> true),
                         self,
                         () -> image,
                         Optional::empty,

@@ -171,39 +171,6 @@ public final class GrpcServer {
     }
 
     /**
-     * Starts a server without log streams and uploads, whose checkpoint rate limit is not shared
-     * with other replicas.
-     */
-    public static GrpcServer start(
-            Engine engine,
-            NodeMembership membership,
-            MemberDriver member,
-            MetadataOwner owner,
-            RequestMemorySource memoryFactory,
-            GrpcSettings settings,
-            CatchUpSettings catchUp,
-            Credentials credentials,
-            String version,
-            InetSocketAddress address)
-            throws IOException {
-        var transferRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
-        return start(
-                engine,
-                null,
-                membership,
-                member,
-                null,
-                owner,
-                memoryFactory,
-                settings,
-                catchUp,
-                transferRate,
-                credentials,
-                version,
-                address);
-    }
-
-    /**
      * Starts serving, and listens on the network unless the settings disable it.
      *
      * @param memoryFactory creates the request memory of each call

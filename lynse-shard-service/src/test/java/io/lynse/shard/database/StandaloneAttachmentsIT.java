@@ -1,9 +1,10 @@
 package io.lynse.shard.database;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.backend.Backend;
 import io.lynse.engine.Engine;
@@ -191,7 +192,14 @@ class StandaloneAttachmentsIT {
         assertThat(searchImages(1, 0, 0).ids().toList()).isEqualTo(Ids.of(1, 2).toList());
         assertThat(
                         backend.vectorFields()
-                                .searchSparse(NAME, sparse(2), TOP, memory, reading, deadline())
+                                .searchSparse(
+                                        NAME,
+                                        sparse(2),
+                                        SparseWeighting.NONE,
+                                        TOP,
+                                        memory,
+                                        reading,
+                                        deadline())
                                 .scores())
                 .containsExactly(6, 4);
         var red = new TextQuery("red", List.of(), 10, false, null);

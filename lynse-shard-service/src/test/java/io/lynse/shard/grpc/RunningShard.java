@@ -30,6 +30,7 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.transfer.CatchUp;
 import io.lynse.shard.transfer.CatchUpSettings;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.tls.Tls;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.EntryType;
@@ -135,12 +136,15 @@ public final class RunningShard implements AutoCloseable {
         server =
                 GrpcServer.start(
                         engine,
+                        null,
                         membership,
                         member,
+                        null,
                         owner,
                         () -> new RequestMemory(budget, budget),
                         settings,
                         CatchUpSettings.DEFAULT,
+                        new RateLimiter(CatchUpSettings.DEFAULT.bytesPerSecond(), System::nanoTime),
                         new Credentials(keys, Tls.NONE),
                         "test",
                         new InetSocketAddress("127.0.0.1", 0));

@@ -101,7 +101,8 @@ final class AlertJson {
                 millis(body, "delay", DELAY_MILLIS_DEFAULT),
                 texts(body, "labels"),
                 texts(body, "annotations"),
-                body.flag("enabled", true));
+                body.flag("enabled", true),
+                null);
     }
 
     private static long millis(JsonObject body, String field, long defaultMillis) {

@@ -91,34 +91,4 @@ public interface ServiceInfo extends ServiceHealth {
             }
         };
     }
-
-    /**
-     * Returns the responses of a coordinator.
-     *
-     * @param ready whether this coordinator can route requests; must not contact a peer
-     */
-    static ServiceInfo coordinator(BooleanSupplier ready) {
-        return new ServiceInfo() {
-            @Override
-            public Map<String, Object> root() {
-                return wrapped(Map.of("message", "LynseDB cluster coordinator"));
-            }
-
-            @Override
-            public Map<String, Object> health() {
-                return wrapped(Map.of("status", "healthy"));
-            }
-
-            @Override
-            public Readiness readiness() {
-                boolean isReady = ready.getAsBoolean();
-                return new Readiness(
-                        isReady, wrapped(Map.of("status", isReady ? "ready" : "not_ready")));
-            }
-        };
-    }
-
-    private static Map<String, Object> wrapped(Map<String, Object> params) {
-        return Map.of("status", "success", "params", params);
-    }
 }

@@ -160,7 +160,8 @@ class RuleImportTest {
                                         0,
                                         Map.of(),
                                         Map.of(),
-                                        true),
+                                        true,
+                                        null),
                                 1));
         assertThatThrownBy(() -> apply("a.yaml", TWO_RULES, SKIP_AND_PRUNE))
                 .isInstanceOf(LynseException.class);

@@ -484,7 +484,8 @@ class MetadataWireTest {
                 empty.groups(),
                 1001,
                 new LeaseImage(LEASE, HOLDER, 3),
-                Map.of(HOLDER, COORDINATOR));
+                Map.of(HOLDER, COORDINATOR),
+                null);
     }
 
     private static ShardGroupImage group(ShardGroupId id) {

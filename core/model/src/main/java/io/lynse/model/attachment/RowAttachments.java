@@ -20,18 +20,9 @@ public record RowAttachments(
         Map<String, Vectors> multivectors) {
     public static final RowAttachments NONE = new RowAttachments(SparseVector.EMPTY, Map.of());
 
-    /** Creates the attachments of a row that has no multivector. */
-    public RowAttachments(
-            SparseVector sparse,
-            Map<String, float[]> named,
-            boolean lacksMain,
-            Map<String, SparseVector> namedSparse) {
-        this(sparse, named, lacksMain, namedSparse, Map.of());
-    }
-
     /** Creates the attachments of a row that has a main vector and no named sparse vector. */
     public RowAttachments(SparseVector sparse, Map<String, float[]> named) {
-        this(sparse, named, false, Map.of());
+        this(sparse, named, false, Map.of(), Map.of());
     }
 
     /** Returns whether only a row change can store these attachments, and an attach cannot. */

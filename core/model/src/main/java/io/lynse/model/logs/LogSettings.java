@@ -87,27 +87,9 @@ public record LogSettings(
                         .toList();
     }
 
-    /** Creates settings without rules. */
-    public LogSettings(
-            Duration retention,
-            int partitionCount,
-            Origin origin,
-            List<Duration> overridden,
-            int coordinatorCount,
-            long acceptedClockMillis) {
-        this(
-                retention,
-                partitionCount,
-                origin,
-                overridden,
-                coordinatorCount,
-                acceptedClockMillis,
-                List.of(),
-                0);
-    }
-
     public static LogSettings of(Duration retention, int partitionCount) {
-        return new LogSettings(retention, partitionCount, Origin.FILES, List.of(), 0, 0);
+        return new LogSettings(
+                retention, partitionCount, Origin.FILES, List.of(), 0, 0, List.of(), 0);
     }
 
     /** Returns the settings with a retention that the nodes' files have chosen. */

@@ -48,17 +48,7 @@ public record Query(float[] vector, Options options) {
         }
 
         public Options(int k, boolean withFields, int beam, OptionalDouble threshold) {
-            this(k, withFields, beam, threshold, null, null);
-        }
-
-        public Options(
-                int k,
-                boolean withFields,
-                int beam,
-                OptionalDouble threshold,
-                @Nullable Metric metric,
-                @Nullable Condition where) {
-            this(k, withFields, beam, threshold, metric, where, false);
+            this(k, withFields, beam, threshold, null, null, false);
         }
 
         /** Returns options that bypass approximate indexes. */
@@ -78,10 +68,6 @@ public record Query(float[] vector, Options options) {
 
         public Options withK(int other) {
             return new Options(other, withFields, beam, threshold, metric, where, exact);
-        }
-
-        public Options withoutFields() {
-            return new Options(k, false, beam, threshold, metric, where, exact);
         }
 
         public Options withMetric(Metric other) {

@@ -35,10 +35,6 @@ public record Dedup(
         DROP
     }
 
-    public Dedup(List<String> fields) {
-        this(fields, 1, Nulls.COMPARE, false, false);
-    }
-
     static List<Stage> parse(Arguments arguments) {
         arguments.options("keepempty", "keepevents", "consecutive");
         Word start = arguments.here();

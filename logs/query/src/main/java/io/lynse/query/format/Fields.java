@@ -40,12 +40,6 @@ final class Fields {
         if (text != null && !text.isEmpty()) fields.accept(name, number(text));
     }
 
-    /** Sets a string field, unless the text is absent or is the placeholder {@code -}. */
-    static void putUnlessDash(
-            BiConsumer<String, Object> fields, String name, @Nullable String text) {
-        if (text != null && !text.equals("-")) fields.accept(name, text);
-    }
-
     /** Servers also log invalid requests, whose URI can contain spaces or be absent. */
     static void putRequest(BiConsumer<String, Object> fields, String request) {
         int first = request.indexOf(' ');

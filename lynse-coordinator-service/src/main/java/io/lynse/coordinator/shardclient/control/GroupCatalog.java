@@ -25,31 +25,13 @@ public record GroupCatalog(
         Map<CollectionId, List<VectorField>> vectorFields,
         Map<CollectionId, CollectionAccess> access,
         Map<CollectionId, RemovedVectors> removedVectors) {
-    /** Creates a catalog without removed vectors. */
-    public GroupCatalog(
-            List<String> databases,
-            List<CollectionInfo> collections,
-            Map<CollectionId, IndexParameters> indexParameters,
-            Map<CollectionId, List<VectorField>> vectorFields,
-            Map<CollectionId, CollectionAccess> access) {
-        this(databases, collections, indexParameters, vectorFields, access, Map.of());
-    }
-
-    /** Creates a catalog whose collections were never resharded. */
-    public GroupCatalog(
-            List<String> databases,
-            List<CollectionInfo> collections,
-            Map<CollectionId, IndexParameters> indexParameters,
-            Map<CollectionId, List<VectorField>> vectorFields) {
-        this(databases, collections, indexParameters, vectorFields, Map.of());
-    }
 
     /** Creates a catalog without named vector fields. */
     public GroupCatalog(
             List<String> databases,
             List<CollectionInfo> collections,
             Map<CollectionId, IndexParameters> indexParameters) {
-        this(databases, collections, indexParameters, Map.of());
+        this(databases, collections, indexParameters, Map.of(), Map.of(), Map.of());
     }
 
     public GroupCatalog {

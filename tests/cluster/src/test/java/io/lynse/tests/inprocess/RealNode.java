@@ -33,6 +33,7 @@ import io.lynse.shard.transfer.CatchUpProgress;
 import io.lynse.shard.transfer.CatchUpSettings;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.tls.Tls;
 import io.lynse.wire.v1.MemberMessage;
 
@@ -132,12 +133,15 @@ public final class RealNode implements AutoCloseable {
             GrpcServer server =
                     GrpcServer.start(
                             engine,
+                            null,
                             membership,
                             member,
+                            null,
                             owner,
                             RequestMemory::unbounded,
                             new GrpcSettings(true, grpcPort, null),
                             catchUpSettings,
+                            new RateLimiter(catchUpSettings.bytesPerSecond(), System::nanoTime),
                             new Credentials(keys, Tls.NONE),
                             "test",
                             new InetSocketAddress("127.0.0.1", grpcPort));

@@ -259,6 +259,7 @@ final class LinearizabilityTrial implements AutoCloseable {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

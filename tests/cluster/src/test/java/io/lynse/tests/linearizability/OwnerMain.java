@@ -20,6 +20,7 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.transfer.CatchUp;
 import io.lynse.shard.transfer.CatchUpSettings;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.tls.Tls;
 
 import java.io.IOException;
@@ -76,12 +77,15 @@ final class OwnerMain {
         var budget = new MemoryBudget("on the heap", REQUEST_BYTES_MAX);
         GrpcServer.start(
                 engine,
+                null,
                 membership,
                 member,
+                null,
                 owner,
                 () -> new RequestMemory(budget, budget),
                 new GrpcSettings(true, 0, null),
                 CatchUpSettings.DEFAULT,
+                new RateLimiter(CatchUpSettings.DEFAULT.bytesPerSecond(), System::nanoTime),
                 new Credentials(ApiKeys.NONE, Tls.NONE),
                 "test",
                 new InetSocketAddress("127.0.0.1", Integer.parseInt(args[1])));

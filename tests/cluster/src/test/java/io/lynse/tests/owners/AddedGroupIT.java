@@ -58,6 +58,7 @@ class AddedGroupIT {
                         null,
                         null,
                         null,
+                        null,
                         null);
         var settings =
                 new CoordinatorSettings(

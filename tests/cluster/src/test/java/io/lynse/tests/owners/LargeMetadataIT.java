@@ -231,7 +231,9 @@ class LargeMetadataIT {
                             0,
                             List.of(),
                             List.of("alias-" + id),
-                            CollectionProperties.NONE);
+                            CollectionProperties.NONE,
+                            new CollectionId(id),
+                            null);
             image = image.apply(new MetadataRecord.CollectionDeclared(collection));
         }
         return image;

@@ -353,6 +353,7 @@ class OwnerSupervisorIT {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -527,6 +527,7 @@ class RaftMetadataAuthorityIT {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -85,6 +85,7 @@ class ReplacedPrimaryIT {
                         null,
                         null,
                         null,
+                        null,
                         null);
         var settings =
                 new CoordinatorSettings(

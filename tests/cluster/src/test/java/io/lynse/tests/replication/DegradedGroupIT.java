@@ -88,6 +88,7 @@ class DegradedGroupIT {
                         null,
                         null,
                         null,
+                        null,
                         null);
         var settings =
                 new CoordinatorSettings(

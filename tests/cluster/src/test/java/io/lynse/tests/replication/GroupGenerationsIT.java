@@ -116,7 +116,9 @@ class GroupGenerationsIT {
                             0,
                             List.of(IMAGE),
                             List.of(),
-                            CollectionProperties.NONE)
+                            CollectionProperties.NONE,
+                            SOURCE.id(),
+                            null)
                     .withResharding(
                             new Resharding(Resharding.Phase.COPYING, VERSION, SOURCE, TARGET));
 

@@ -69,6 +69,7 @@ final class BlockableCluster implements AutoCloseable {
                         null,
                         null,
                         null,
+                        null,
                         null);
         var settings =
                 new CoordinatorSettings(

@@ -174,7 +174,8 @@ final class ModelGroup {
                 parts.keySet().stream().map(ModelGroup::info).toList(),
                 Map.of(),
                 Map.of(),
-                access);
+                access,
+                Map.of());
     }
 
     Reply<Boolean> repair(CatalogRepair repair) {

@@ -79,7 +79,8 @@ class FilteredTraversalIT {
                                         transposed ? copy : null,
                                         query,
                                         K,
-                                        worstScore);
+                                        worstScore,
+                                        false);
                         if (scanned != null) assertThat(scanned).contains(nearest);
                     }
                     var limits = new LoadedGraph.Limits(beam, K, 0, Integer.MAX_VALUE);

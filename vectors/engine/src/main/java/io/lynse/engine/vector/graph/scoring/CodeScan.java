@@ -75,19 +75,6 @@ public final class CodeScan {
      *
      * @param transposed a copy of the codes of the selected rows, live or not, or null
      * @param worstScore rows with a worse score may be omitted
-     */
-    public static int @Nullable [] candidates(
-            GraphVectors vectors,
-            RowBatches selected,
-            @Nullable TransposedCodes transposed,
-            float[] query,
-            int k,
-            float worstScore)
-            throws IOException {
-        return candidates(vectors, selected, transposed, query, k, worstScore, false);
-    }
-
-    /**
      * @param approximate whether the {@link SignCodes} of a mapped graph may exclude rows first.
      *     That saves most disk reads, but its bound is only probable.
      */

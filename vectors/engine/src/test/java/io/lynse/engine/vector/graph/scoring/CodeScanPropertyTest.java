@@ -87,7 +87,8 @@ class CodeScanPropertyTest {
                                 trial < 4 ? null : transposed,
                                 query,
                                 K,
-                                worstScore);
+                                worstScore,
+                                false);
 
                 if (found == null) found = evenRows().toArray();
                 assertThat(found)
