@@ -17,7 +17,6 @@ import picocli.CommandLine.Unmatched;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
 
@@ -92,7 +91,8 @@ final class BackupCommand implements Runnable {
             String shown = "";
             while (job.path("state").asString().equals("running")) {
                 String progress = job.path("progress").asString();
-                if (!progress.equals(shown)) print(spec.commandLine().getErr(), progress);
+                if (!progress.equals(shown))
+                    TerminalText.println(spec.commandLine().getErr(), progress);
                 shown = progress;
                 // The server delays its response while the job runs.
                 job =
@@ -101,15 +101,14 @@ final class BackupCommand implements Runnable {
                                 Map.of("job", job.path("job").asString()),
                                 HttpStatusException::isRetryableIfIdempotent);
             }
-            job.path("report").forEach(line -> print(spec.commandLine().getOut(), line.asString()));
+            job.path("report")
+                    .forEach(
+                            line ->
+                                    TerminalText.println(
+                                            spec.commandLine().getOut(), line.asString()));
             if (job.path("state").asString().equals("done")) return 0;
             throw new CommandFailedException(TerminalText.escape(job.path("error").asString()));
         }
-    }
-
-    private static void print(PrintWriter out, String line) {
-        out.println(TerminalText.escape(line));
-        out.flush();
     }
 
     /** Lists {@code restore} in the help. */

@@ -13,7 +13,6 @@ import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 
 /** Drops a log stream. */
@@ -55,8 +54,6 @@ final class DropStreamCommand implements Runnable {
     }
 
     private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(TerminalText.escape(line));
-        out.flush();
+        TerminalText.println(spec.commandLine().getOut(), line);
     }
 }

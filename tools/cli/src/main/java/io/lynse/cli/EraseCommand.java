@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -137,8 +136,6 @@ final class EraseCommand implements Runnable {
     }
 
     private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(TerminalText.escape(line));
-        out.flush();
+        TerminalText.println(spec.commandLine().getOut(), line);
     }
 }

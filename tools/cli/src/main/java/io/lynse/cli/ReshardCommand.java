@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -110,7 +109,8 @@ final class ReshardCommand implements Callable<Integer> {
         try (LynseClient client = cluster.connect()) {
             JsonNode result =
                     shards != null ? start(client, shards) : repair ? repair(client) : end(client);
-            if (format == OutputFormat.JSON) print(spec.commandLine().getOut(), result.toString());
+            if (format == OutputFormat.JSON)
+                TerminalText.println(spec.commandLine().getOut(), result.toString());
             return result.path("obstacles").isEmpty() ? 0 : 1;
         }
     }
@@ -230,12 +230,8 @@ final class ReshardCommand implements Callable<Integer> {
 
     private void report(String line) {
         boolean text = format == OutputFormat.TEXT;
-        print(text ? spec.commandLine().getOut() : spec.commandLine().getErr(), line);
-    }
-
-    private static void print(PrintWriter writer, String line) {
-        writer.println(TerminalText.escape(line));
-        writer.flush();
+        TerminalText.println(
+                text ? spec.commandLine().getOut() : spec.commandLine().getErr(), line);
     }
 
     private ParameterException usage(String message) {

@@ -17,7 +17,6 @@ import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -195,8 +194,6 @@ final class RetentionCommand implements Runnable {
     }
 
     private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(TerminalText.escape(line));
-        out.flush();
+        TerminalText.println(spec.commandLine().getOut(), line);
     }
 }

@@ -4,9 +4,9 @@ import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.index.Metric;
 
 /**
- * Compares two vectors in float64, with the same result on every machine. A higher value is always
- * closer. Dense vectors are summed in the order of the engine's distances, so that rescoring a hit
- * of a search gives the score of that search.
+ * Compares two vectors in float64, with the same result on every machine. A higher similarity is
+ * always closer. Dense vectors are summed in the order of the engine's distances, so that rescoring
+ * a hit of a search gives the score of that search.
  */
 public final class Similarity {
     private Similarity() {}
@@ -49,7 +49,7 @@ public final class Similarity {
         return overlaps ? VectorScorer.finite(sum) : ifDisjoint;
     }
 
-    private static double innerProduct(float[] a, float[] b) {
+    public static double innerProduct(float[] a, float[] b) {
         double even = 0;
         double odd = 0;
         int i = 0;
@@ -83,7 +83,7 @@ public final class Similarity {
         return Math.clamp(1 - (evenProducts + oddProducts) / Math.sqrt(squares), 0, 2);
     }
 
-    private static double squaredDistance(float[] a, float[] b) {
+    public static double squaredDistance(float[] a, float[] b) {
         double sum = 0;
         for (int i = 0; i < a.length; i++) {
             double difference = (double) a[i] - b[i];
@@ -92,7 +92,7 @@ public final class Similarity {
         return sum;
     }
 
-    private static double manhattanDistance(float[] a, float[] b) {
+    public static double manhattanDistance(float[] a, float[] b) {
         double sum = 0;
         for (int i = 0; i < a.length; i++) sum += Math.abs((double) a[i] - b[i]);
         return sum;

@@ -1,7 +1,6 @@
 package io.lynse.query.command;
 
 import io.lynse.events.model.LogEvent;
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.command.PatternGroups.Group;
 import io.lynse.query.expression.Row;
@@ -12,6 +11,7 @@ import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.TableStage;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Span;
 import io.lynse.query.syntax.Spans;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  *
  * @param limit the number of patterns to return, or 0 for all
  */
-record Patterns(double similarity, int limit, MaskCounts.Split split) implements Stage {
+record Patterns(double similarity, int limit, MaskCounts.Split split) implements TableStage {
     private static final List<String> COLUMNS = List.of("pattern", "count", "percent", "example");
     private static final List<String> BUCKET_COLUMNS = List.of("times", "counts");
 
@@ -97,21 +97,6 @@ record Patterns(double similarity, int limit, MaskCounts.Split split) implements
         if (split.by() != null) columns.add(1, split.by());
         if (split.span() != null) columns.addAll(BUCKET_COLUMNS);
         return columns;
-    }
-
-    @Override
-    public List<String> columnsAfter(List<String> columns) {
-        return writes();
-    }
-
-    @Override
-    public boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    public QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.lynse.query.command;
 
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
@@ -10,6 +9,7 @@ import io.lynse.query.expression.Values;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.TableStage;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Word;
 
@@ -42,7 +42,7 @@ record Pivot(
         String format,
         List<String> counts,
         List<String> lastSeries)
-        implements Stage {
+        implements TableStage {
     private static final String FIELD = "$AGG$";
     private static final String SERIES = "$VAL$";
     private static final int ROW_BYTES = 224;
@@ -91,16 +91,6 @@ record Pivot(
     @Override
     public List<String> columnsAfter(List<String> columns) {
         return List.of(x);
-    }
-
-    @Override
-    public boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    public QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

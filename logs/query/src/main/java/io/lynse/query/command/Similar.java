@@ -1,7 +1,6 @@
 package io.lynse.query.command;
 
 import io.lynse.query.api.QueryException;
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.pattern.LineMask;
@@ -10,6 +9,7 @@ import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.TableStage;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Word;
 
@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * @param listsMasks whether a row has the pattern's masks in place of its count and example
  */
 record Similar(String question, double similarity, int limit, double scoreMin, boolean listsMasks)
-        implements Stage {
+        implements TableStage {
     private static final int QUESTION_CHARS_MAX = 2000;
 
     /** Stays below the limit of a subquery's result, whose error does not name this command. */
@@ -83,21 +83,6 @@ record Similar(String question, double similarity, int limit, double scoreMin, b
         return listsMasks
                 ? List.of(PATTERN, SCORE, MASKS)
                 : List.of(PATTERN, SCORE, "count", "example");
-    }
-
-    @Override
-    public List<String> columnsAfter(List<String> columns) {
-        return writes();
-    }
-
-    @Override
-    public boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    public QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.lynse.query.command;
 
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.budget.CommandMemory;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -8,6 +7,7 @@ import io.lynse.query.expression.Values;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.TableStage;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Word;
 
@@ -29,7 +29,7 @@ import java.util.Map;
  */
 record Transpose(
         int rowsMax, String nameColumn, @Nullable String headerField, boolean includesEmpty)
-        implements Stage {
+        implements TableStage {
     private static final int DEFAULT_ROWS = 5;
     private static final int COLUMN_BYTES = 256;
 
@@ -60,21 +60,6 @@ record Transpose(
     @Override
     public boolean mayWrite(String field) {
         return true;
-    }
-
-    @Override
-    public List<String> columnsAfter(List<String> columns) {
-        return writes();
-    }
-
-    @Override
-    public boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    public QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.lynse.query.command;
 
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.expression.Row;
 import io.lynse.query.stage.RowOperator;
 import io.lynse.query.stage.Stage;
 import io.lynse.query.stage.StageContext;
+import io.lynse.query.stage.TableStage;
 import io.lynse.query.syntax.Arguments;
 import io.lynse.query.syntax.Word;
 
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The command {@code untable}, which returns a row for each field of a row other than {@code x}.
  */
-record Untable(String x, String nameField, String valueField) implements Stage {
+record Untable(String x, String nameField, String valueField) implements TableStage {
     static List<Stage> parse(Arguments arguments) {
         Word start = arguments.here();
         String x = arguments.field();
@@ -48,16 +48,6 @@ record Untable(String x, String nameField, String valueField) implements Stage {
     @Override
     public List<String> columnsAfter(List<String> columns) {
         return List.of(x, nameField, valueField);
-    }
-
-    @Override
-    public boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    public QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

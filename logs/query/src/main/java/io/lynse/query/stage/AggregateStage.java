@@ -2,7 +2,6 @@ package io.lynse.query.stage;
 
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.GroupTable;
-import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.expression.Row;
 
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** A stage that replaces its rows by groups. If it is the first, each shard aggregates its part. */
-public interface AggregateStage extends Stage {
+public interface AggregateStage extends TableStage {
     Aggregation aggregation();
 
     @Override
@@ -28,16 +27,6 @@ public interface AggregateStage extends Stage {
     @Override
     default List<String> columnsAfter(List<String> columns) {
         return aggregation().columns();
-    }
-
-    @Override
-    default boolean dropsOtherFields() {
-        return true;
-    }
-
-    @Override
-    default QueryOutcome.Type typeAfter(QueryOutcome.Type input) {
-        return QueryOutcome.Type.AGGREGATE;
     }
 
     @Override

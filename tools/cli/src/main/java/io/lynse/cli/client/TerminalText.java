@@ -1,5 +1,6 @@
 package io.lynse.cli.client;
 
+import java.io.PrintWriter;
 import java.util.HexFormat;
 
 /** Makes text from a server safe to print: no character can move the cursor or reorder a line. */
@@ -42,5 +43,11 @@ public final class TerminalText {
                 || c == 0x200F // right-to-left mark
                 || (c >= 0x2028 && c <= 0x202E) // line separators, embeddings and overrides
                 || (c >= 0x2066 && c <= 0x2069); // isolates
+    }
+
+    /** Prints the {@linkplain #escape escaped} line, and flushes the writer. */
+    public static void println(PrintWriter out, String line) {
+        out.println(escape(line));
+        out.flush();
     }
 }

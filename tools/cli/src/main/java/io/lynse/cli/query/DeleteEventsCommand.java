@@ -16,7 +16,6 @@ import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.JsonNode;
 
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 
@@ -85,9 +84,7 @@ public final class DeleteEventsCommand implements Runnable {
     }
 
     private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(TerminalText.escape(line));
-        out.flush();
+        TerminalText.println(spec.commandLine().getOut(), line);
     }
 
     private ParameterException usageError(String message) {

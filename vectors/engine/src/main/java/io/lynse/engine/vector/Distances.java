@@ -1,6 +1,7 @@
 package io.lynse.engine.vector;
 
 import io.lynse.model.index.Metric;
+import io.lynse.model.score.Similarity;
 
 /**
  * The reference implementations of the metrics, in float64. They define the scores that searches
@@ -26,13 +27,13 @@ public final class Distances {
 
     public static Distance of(Metric metric) {
         return switch (metric) {
-            case IP -> Distances::innerProduct;
-            case L2 -> Distances::squaredEuclidean;
+            case IP -> Similarity::innerProduct;
+            case L2 -> Similarity::squaredDistance;
             case COSINE -> Distances::cosine;
             case HAMMING -> Distances::hamming;
             case JACCARD, TANIMOTO -> Distances::jaccard;
             case DICE -> Distances::dice;
-            case L1 -> Distances::manhattan;
+            case L1 -> Similarity::manhattanDistance;
             case CHEBYSHEV -> Distances::chebyshev;
             case CANBERRA -> Distances::canberra;
             case BRAY_CURTIS -> Distances::brayCurtis;
@@ -44,30 +45,12 @@ public final class Distances {
         };
     }
 
-    static double innerProduct(float[] a, float[] b) {
-        double even = 0;
-        double odd = 0;
-        int i = 0;
-        for (; i + 1 < a.length; i += 2) {
-            even += (double) a[i] * b[i];
-            odd += (double) a[i + 1] * b[i + 1];
-        }
-        if (i < a.length) even += (double) a[i] * b[i];
-        return even + odd;
-    }
-
-    static double squaredEuclidean(float[] a, float[] b) {
-        double sum = 0;
-        for (int i = 0; i < a.length; i++) {
-            double difference = (double) a[i] - b[i];
-            sum += difference * difference;
-        }
-        return sum;
-    }
-
     /** Returns 1 minus the cosine similarity. The similarity to a zero vector is 0. */
     static double cosine(float[] a, float[] b) {
-        return cosineDistance(innerProduct(a, b), innerProduct(a, a), innerProduct(b, b));
+        return cosineDistance(
+                Similarity.innerProduct(a, b),
+                Similarity.innerProduct(a, a),
+                Similarity.innerProduct(b, b));
     }
 
     /**
@@ -113,12 +96,6 @@ public final class Distances {
             members += (inA ? 1 : 0) + (inB ? 1 : 0);
         }
         return members == 0 ? 0 : 1 - 2.0 * both / members;
-    }
-
-    static double manhattan(float[] a, float[] b) {
-        double sum = 0;
-        for (int i = 0; i < a.length; i++) sum += Math.abs((double) a[i] - b[i]);
-        return sum;
     }
 
     static double chebyshev(float[] a, float[] b) {

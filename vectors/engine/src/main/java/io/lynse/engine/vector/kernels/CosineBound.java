@@ -1,5 +1,7 @@
 package io.lynse.engine.vector.kernels;
 
+import io.lynse.model.score.Similarity;
+
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.VectorOperators;
 
@@ -13,7 +15,7 @@ final class CosineBound extends ScoreBound {
 
     CosineBound(QuantizedVectors quantized, QueryCodes query, float[] vector) {
         super(quantized, query);
-        queryNorm = Math.sqrt(ExactScore.dot(vector, vector));
+        queryNorm = Math.sqrt(Similarity.innerProduct(vector, vector));
     }
 
     @Override

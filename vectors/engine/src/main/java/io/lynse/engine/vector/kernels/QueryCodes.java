@@ -1,6 +1,7 @@
 package io.lynse.engine.vector.kernels;
 
 import io.lynse.model.index.Metric;
+import io.lynse.model.score.Similarity;
 
 /**
  * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}. The
@@ -47,7 +48,8 @@ record QueryCodes(
         }
         double slack = QuantizedVectors.slack(dimension);
         double norms =
-                Math.sqrt(ExactScore.dot(query, query)) + Math.sqrt(ExactScore.dot(mean, mean));
+                Math.sqrt(Similarity.innerProduct(query, query))
+                        + Math.sqrt(Similarity.innerProduct(mean, mean));
         // Keep these positive. They may be multiplied by infinity, and 0 times infinity is NaN.
         double error = Math.sqrt(lossSquares) * (1 + slack) + slack * norms + Double.MIN_NORMAL;
         double length = Math.sqrt(lengthSquares) * (1 + slack) + Double.MIN_NORMAL;
@@ -57,6 +59,6 @@ record QueryCodes(
                 scale * scale * codeSquares,
                 error,
                 length,
-                ExactScore.dot(mean, query));
+                Similarity.innerProduct(mean, query));
     }
 }

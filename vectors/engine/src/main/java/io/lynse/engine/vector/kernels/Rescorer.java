@@ -2,6 +2,7 @@ package io.lynse.engine.vector.kernels;
 
 import io.lynse.engine.vector.Distances;
 import io.lynse.model.index.Metric;
+import io.lynse.model.score.Similarity;
 
 /**
  * Computes exact scores of selected rows for one query. The additions for one row form a dependency
@@ -31,7 +32,7 @@ final class Rescorer {
         this.vectors = vectors;
         this.metric = options.metric();
         this.query = query;
-        this.querySquares = metric == Metric.COSINE ? ExactScore.dot(query, query) : 0;
+        this.querySquares = metric == Metric.COSINE ? Similarity.innerProduct(query, query) : 0;
         this.best = new BestRows(options.k(), options.ties());
         this.maxKey = options.scoreFloor().maxDistanceKey(metric);
         this.block = new float[BLOCK][vectors.dimension()];
@@ -93,8 +94,8 @@ final class Rescorer {
     }
 
     /**
-     * Sums even and odd components separately, like {@link ExactScore#dot}. Two rows give four
-     * independent chains.
+     * Sums even and odd components separately, like {@link Similarity#innerProduct}. Two rows give
+     * four independent chains.
      */
     private static void pairOfDots(
             float[] a, float[] x, float[] b, float[] y, double[] sums, int outOffset) {

@@ -1,5 +1,7 @@
 package io.lynse.engine.vector.kernels;
 
+import io.lynse.model.score.Similarity;
+
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
@@ -40,7 +42,7 @@ final class RowQuantizer {
         this.mean = Arrays.copyOf(mean, padded);
         preciseMean = new double[padded];
         for (int i = 0; i < dimension; i++) preciseMean[i] = mean[i];
-        meanNorm = Math.sqrt(ExactScore.dot(mean, mean));
+        meanNorm = Math.sqrt(Similarity.innerProduct(mean, mean));
         row = new float[padded];
         codes = new int[padded];
     }
