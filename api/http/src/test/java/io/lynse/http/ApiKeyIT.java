@@ -5,19 +5,19 @@ import static io.lynse.http.TestServer.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.InMemoryDatabases;
+import io.lynse.http.routetable.RouteRegistry;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -30,83 +30,16 @@ class ApiKeyIT {
 
     private static final String C = "{\"database_name\":\"d\",\"collection_name\":\"c\"}";
 
-    static final List<String> PATHS = paths();
-
     private static TestServer server;
 
-    private static List<String> paths() {
-        var paths =
-                new ArrayList<>(
-                        List.of(
-                                "/search",
-                                "/search_binary",
-                                "/batch_search",
-                                "/batch_search_binary",
-                                "/add",
-                                "/upsert",
-                                "/add_records_binary",
-                                "/upsert_records_binary",
-                                "/add_binary_ids",
-                                "/upsert_binary",
-                                "/bulk_add_binary"));
-        paths.addAll(
-                List.of(
-                        "/create_database",
-                        "/drop_database",
-                        "/delete_database",
-                        "/database_exists",
-                        "/required_collection",
-                        "/drop_collection",
-                        "/is_collection_exists",
-                        "/get_collection_config",
-                        "/show_collections",
-                        "/show_collections_details",
-                        "/update_collection_description",
-                        "/update_description",
-                        "/get_collection_path",
-                        "/collection_shape",
-                        "/stats",
-                        "/list_fields",
-                        "/index_mode",
-                        "/max_id",
-                        "/is_id_exists",
-                        "/list_vector_fields",
-                        "/query",
-                        "/query_vectors",
-                        "/read_by_only_id",
-                        "/head",
-                        "/tail",
-                        "/delete",
-                        "/restore",
-                        "/list_deleted_ids",
-                        "/compact",
-                        "/commit",
-                        "/flush",
-                        "/checkpoint",
-                        "/close_collection",
-                        "/build_index",
-                        "/remove_index",
-                        "/search_range",
-                        "/search_profile",
-                        "/bm25_search",
-                        "/text_search",
-                        "/sparse_search",
-                        "/add_sparse_vectors",
-                        "/hybrid_search",
-                        "/create_vector_field",
-                        "/remove_vector_field",
-                        "/add_named_vectors",
-                        "/build_vector_field_index",
-                        "/remove_vector_field_index",
-                        "/snapshot_database",
-                        "/restore_database",
-                        "/snapshot_collection",
-                        "/restore_collection",
-                        "/export_collection",
-                        "/import_collection",
-                        "/write_blob",
-                        "/delete_blob"));
-        return paths;
+    /** Returns the POST routes of the vector API, whose paths have one segment. */
+    static List<String> paths() {
+        return server.bean(RouteRegistry.class).table().routes().stream()
+                .filter(route -> route.methods().contains("POST"))
+                .map(route -> route.path().text())
+                .filter(path -> path.matches("/\\w+"))
+                .sorted()
+                .toList();
     }
 
     @BeforeAll
@@ -127,7 +60,7 @@ class ApiKeyIT {
     }
 
     @ParameterizedTest
-    @FieldSource("PATHS")
+    @MethodSource("paths")
     void everyRouteExistsAndRequiresKey(String path) {
         assertUnauthorized(server.json(path, C));
         HttpResponse<byte[]> response = post(path, "Bearer sesame:1");
@@ -174,7 +107,7 @@ class ApiKeyIT {
     @ParameterizedTest
     @ValueSource(strings = {"next:2", "third"})
     void acceptsAdditionalKeys(String key) {
-        for (String path : PATHS) {
+        for (String path : paths()) {
             assertThat(post(path, "Bearer " + key).statusCode()).as(path).isIn(200, 400, 404);
         }
         assertThat(post("/stats", basic("anyone:" + key)).statusCode()).isNotEqualTo(401);
