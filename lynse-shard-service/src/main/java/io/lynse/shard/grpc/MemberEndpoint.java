@@ -112,14 +112,14 @@ public final class MemberEndpoint implements AutoCloseable {
 
     /** Returns a hash of the member's state, or 0 if the member is stopping. Never blocks. */
     int stateDigest(boolean replacesProbe) {
-        return requests.isRejecting() ? 0 : shard.stateDigest(replacesProbe);
+        return requests.isRejecting() ? 0 : shard.probes().stateDigest(replacesProbe);
     }
 
     /** Starts a probe without blocking. Returns empty if the member is stopping. */
     Optional<CompletableFuture<ProbeReply>> startProbe(ProbeRequest request, Deadline deadline) {
         return requests.isRejecting()
                 ? Optional.empty()
-                : Optional.of(shard.startProbe(request, deadline));
+                : Optional.of(shard.probes().startProbe(request, deadline));
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * probes. Another thread computes the list, because a probe must not wait for the engine.
  * Thread-safe.
  */
-public final class ColdIndexes {
+final class ColdIndexes {
     private static final Duration MAX_AGE = Duration.ofMillis(250);
     private static final long WAIT_MILLIS = 20;
     private static final int COLLECTIONS_MAX = 4_096;
@@ -32,12 +32,12 @@ public final class ColdIndexes {
     @GuardedBy("this")
     private Deadline expiry = Deadline.after(Duration.ZERO);
 
-    public ColdIndexes(Engine engine) {
+    ColdIndexes(Engine engine) {
         this.engine = engine;
     }
 
     /** Returns the ids of the collections, or an older list if the engine is slow. */
-    public CompletableFuture<List<Long>> collectionIds() {
+    CompletableFuture<List<Long>> collectionIds() {
         if (engine.largestCollectionId() == 0) return CompletableFuture.completedFuture(List.of());
         return refreshIfDue()
                 .handle((_, _) -> known)

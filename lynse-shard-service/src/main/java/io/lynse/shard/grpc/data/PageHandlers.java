@@ -4,6 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.collection.CollectionId;
+import io.lynse.model.filter.RowSelection;
 import io.lynse.model.page.RowPage;
 import io.lynse.model.page.RowScope;
 import io.lynse.model.page.WholeRowRequest;
@@ -12,13 +13,28 @@ import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.PageWire;
 import io.lynse.wire.WholeRowWire;
+import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CountRowsReply;
 import io.lynse.wire.v1.CountRowsRequest;
 import io.lynse.wire.v1.ReadPageRequest;
+import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.ReadWholeRowsRequest;
 
-/** Builds the responses to reads of pages and counts. */
+/** Builds the responses to reads of rows, pages and counts. */
 public record PageHandlers(Engine engine, ReadCalls calls) {
+
+    public BulkMessage readRows(ReadRowsRequest request, RequestMemory memory) {
+        calls.requireReadable(request.getFence());
+        RowSelection selection = Replies.decode("which", () -> Wire.selection(request));
+        return Wire.rowsReply(
+                engine.read(
+                        ReadCalls.collection(request.getCollectionId()),
+                        selection,
+                        !request.getWithoutVectors(),
+                        !request.getWithoutFields(),
+                        memory,
+                        Deadlines.untilCancelled()));
+    }
 
     public BulkMessage readPage(ReadPageRequest request, RequestMemory memory) {
         CollectionId collection = calls.readable(request.getFence(), request.getCollectionId());

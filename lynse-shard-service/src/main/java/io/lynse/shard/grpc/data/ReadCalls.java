@@ -7,14 +7,17 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.grpc.transport.ChunkedReply;
 import io.lynse.shard.grpc.transport.ChunkedRequest;
 import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.grpc.transport.Fences;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
+import io.lynse.wire.v1.Fence;
 import io.lynse.wire.v1.ReadFence;
 
 import java.util.concurrent.Executor;
@@ -55,8 +58,24 @@ public final class ReadCalls {
      * @throws LynseException if the fence rejects the read, or the id is invalid
      */
     CollectionId readable(ReadFence fence, long collection) {
-        member.read(Fences.fence(fence), Fences.consistency(fence), Deadlines.untilCancelled());
-        return Replies.decode("collection_id", () -> new CollectionId(collection));
+        return readable(fence, collection, Deadlines.untilCancelled());
+    }
+
+    CollectionId readable(ReadFence fence, long collection, Deadline deadline) {
+        member.read(Fences.fence(fence), Fences.consistency(fence), deadline);
+        return collection(collection);
+    }
+
+    public void requireReadable(ReadFence fence) {
+        member.read(Fences.fence(fence), Fences.consistency(fence), Deadlines.current());
+    }
+
+    public void requireReadable(Fence fence) {
+        member.read(Fences.fence(fence), Consistency.DEFAULT, Deadlines.current());
+    }
+
+    public static CollectionId collection(long id) {
+        return Replies.decode("collection_id", () -> new CollectionId(id));
     }
 
     /** Charges a request that is large enough for a long filter. A decoded string can double. */

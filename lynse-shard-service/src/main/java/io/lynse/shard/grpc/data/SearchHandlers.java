@@ -1,5 +1,6 @@
 package io.lynse.shard.grpc.data;
 
+import io.lynse.compute.TimeSlice;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -7,11 +8,15 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.filter.Condition;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Vectors;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.search.Hits;
 import io.lynse.model.search.Query;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
+import io.lynse.shard.grpc.transport.ChunkedRequest;
 import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.AttachedVectorWire;
@@ -19,20 +24,76 @@ import io.lynse.wire.BulkMessage;
 import io.lynse.wire.ScoreWire;
 import io.lynse.wire.TextWire;
 import io.lynse.wire.Wire;
+import io.lynse.wire.v1.BatchSearchReply;
+import io.lynse.wire.v1.BatchSearchRequest;
 import io.lynse.wire.v1.ScoreRowsRequest;
 import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.SearchSparseRequest;
 import io.lynse.wire.v1.SearchTextRequest;
 import io.lynse.wire.v1.SearchVectorFieldRequest;
 
 import org.jspecify.annotations.Nullable;
 
-/** Builds the responses to text, sparse and named-field searches. */
+/** Builds the responses to dense, text, sparse and named-field searches. */
 public record SearchHandlers(Engine engine, ReadCalls calls) {
 
     /** The size of a hit's id and score in the reply message, which holds a second copy of them. */
-    public static final long HIT_BYTES = Long.BYTES + Float.BYTES;
+    private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
+
+    public SearchReply search(SearchRequest request, RequestMemory memory, Deadline deadline) {
+        CollectionId collection =
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
+        float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
+        var hits =
+                engine.search(
+                        collection,
+                        new Query(vector, options(request.getOptions())),
+                        memory,
+                        deadline);
+        return SearchReply.newBuilder()
+                .setHits(Wire.hits(hits))
+                .setHoldsTextIds(holdsTextIds(collection))
+                .build();
+    }
+
+    public BulkMessage batchSearch(ChunkedRequest.Assembled assembled) {
+        var parsed =
+                assembled.parse(
+                        BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
+        BatchSearchRequest request = parsed.message();
+        ReadCalls.countRequest(request, assembled.memory());
+        calls.requireReadable(request.getFence());
+        CollectionId collection = ReadCalls.collection(request.getOptions().getCollectionId());
+        Vectors queries =
+                Replies.decode(
+                        "vectors",
+                        () ->
+                                new Vectors(
+                                        request.getQueries(),
+                                        request.getDimension(),
+                                        ElementType.FLOAT32,
+                                        parsed.large()));
+        var results =
+                engine.batchSearch(
+                        collection,
+                        queries,
+                        options(request.getOptions()),
+                        assembled.memory(),
+                        Deadlines.untilCancelled());
+
+        var reply = BatchSearchReply.newBuilder().setHoldsTextIds(holdsTextIds(collection));
+        var slice = new TimeSlice(System::nanoTime);
+        for (Hits hits : results) {
+            // The reply message holds a second copy.
+            assembled.memory().countHeap(hits.size() * HIT_BYTES);
+            reply.addResults(Wire.hits(hits));
+            slice.pauseIfExpired();
+        }
+        return new BulkMessage(reply.build());
+    }
 
     public BulkMessage textStatistics(SearchTextRequest request, RequestMemory memory) {
         CollectionId collection =
@@ -128,8 +189,12 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
         return new BulkMessage(
                 SearchReply.newBuilder()
                         .setHits(Wire.hits(hits))
-                        .setHoldsTextIds(engine.stats(collection, false).holdsTextIds())
+                        .setHoldsTextIds(holdsTextIds(collection))
                         .build());
+    }
+
+    private boolean holdsTextIds(CollectionId collection) {
+        return engine.stats(collection, false).holdsTextIds();
     }
 
     private static @Nullable String field(SearchSparseRequest request) {
@@ -140,7 +205,7 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
         return Replies.decode("options", () -> TextWire.query(request));
     }
 
-    public static Query.Options options(SearchOptions options) {
+    private static Query.Options options(SearchOptions options) {
         return Replies.decode("options", () -> Wire.options(options));
     }
 }
