@@ -130,7 +130,7 @@ public interface CatalogOperations {
      *
      * @throws LynseException Unavailable if a process of the cluster runs an older version
      */
-    default void requirePropertySupport(Deadline deadline) {}
+    void requirePropertySupport(Deadline deadline);
 
     /**
      * Checks that every process of the cluster has a format level. Call this method before storing
@@ -138,26 +138,22 @@ public interface CatalogOperations {
      *
      * @throws LynseException Unavailable if a process of the cluster runs an older version
      */
-    default void requireFormatLevel(FormatLevel level, Deadline deadline) {}
+    void requireFormatLevel(FormatLevel level, Deadline deadline);
 
     /** Returns a format level that can be used without preventing a rollback. Needs no I/O. */
     int enabledFormatLevel();
 
     /** Returns the number of shard groups that store a collection, or 0 outside a cluster. */
-    default int shardCount(CollectionName name) {
-        return 0;
-    }
+    int shardCount(CollectionName name);
 
     /** Returns the most shard groups that a collection can have, or 0 outside a cluster. */
-    default int shardsMax() {
-        return 0;
-    }
+    int shardsMax();
 
     /**
      * Updates this process's copy of the catalog to every acknowledged change. If the metadata is
      * unavailable, it returns after about a second and the copy stays as it is.
      */
-    default void refresh() {}
+    void refresh();
 
     /**
      * Returns the aliases of a database, each with the name of its collection.

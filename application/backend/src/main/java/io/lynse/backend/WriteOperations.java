@@ -65,7 +65,5 @@ public interface WriteOperations {
      * Returns whether an adapter may merge writes into a {@link RowChange.Sequence}. During an
      * upgrade, that entry could stop a member or prevent a rollback.
      */
-    default boolean acceptsSequences(CollectionName name) {
-        return true;
-    }
+    boolean acceptsSequences(CollectionName name);
 }

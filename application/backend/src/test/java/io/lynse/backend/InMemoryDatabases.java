@@ -452,6 +452,30 @@ public final class InMemoryDatabases
     }
 
     @Override
+    public void requirePropertySupport(Deadline deadline) {}
+
+    @Override
+    public void requireFormatLevel(FormatLevel level, Deadline deadline) {}
+
+    @Override
+    public int shardCount(CollectionName name) {
+        return 0;
+    }
+
+    @Override
+    public int shardsMax() {
+        return 0;
+    }
+
+    @Override
+    public void refresh() {}
+
+    @Override
+    public boolean acceptsSequences(CollectionName name) {
+        return true;
+    }
+
+    @Override
     public synchronized void requestIndex(
             CollectionName name, IndexMode mode, IndexParameters parameters, Deadline deadline) {
         InMemoryCollection collection = find(name);

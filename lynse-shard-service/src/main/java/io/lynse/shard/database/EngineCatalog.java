@@ -18,6 +18,7 @@ import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.wire.AliasWire;
@@ -166,6 +167,25 @@ final class EngineCatalog implements CatalogOperations {
         // A restored node has no marker for the level that its data uses.
         return Math.max(membership.finalizedLevel(), engine.catalog().formatLevel().number());
     }
+
+    @Override
+    public void requirePropertySupport(Deadline deadline) {}
+
+    @Override
+    public void requireFormatLevel(FormatLevel level, Deadline deadline) {}
+
+    @Override
+    public int shardCount(CollectionName name) {
+        return 0;
+    }
+
+    @Override
+    public int shardsMax() {
+        return 0;
+    }
+
+    @Override
+    public void refresh() {}
 
     @Override
     public IndexParameters indexParameters(CollectionName name) {

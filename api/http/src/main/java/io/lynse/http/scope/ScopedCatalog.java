@@ -1,55 +1,193 @@
 package io.lynse.http.scope;
 
+import static io.lynse.http.auth.Caller.scope;
+
 import io.lynse.backend.CatalogOperations;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.collection.AliasAction;
 import io.lynse.model.collection.AliasChange;
+import io.lynse.model.collection.CollectionDefinition;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionName;
+import io.lynse.model.collection.CollectionSpec;
+import io.lynse.model.collection.CollectionSwitch;
+import io.lynse.model.index.IndexParameters;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.snapshots.RestoreMarker;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The names that a limited key can see and use.
+ * Limits the catalog to the names that the current caller can see and use.
  *
  * <p>An alias is in the scope only if both its own name and its collection are. The check of a name
  * precedes every lookup, so no response shows whether a name outside the scope exists.
  */
-record ScopedCatalog(CatalogOperations all, KeyScope scope) {
-    List<String> listDatabases() {
+record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
+    @Override
+    public List<String> listDatabases() {
         return all.listDatabases().stream()
-                .filter(name -> scope.allows(KeyScope.Kind.DATABASE, name))
+                .filter(name -> scope().allows(KeyScope.Kind.DATABASE, name))
                 .toList();
     }
 
-    List<CollectionInfo> listCollections(String database) {
+    @Override
+    public boolean databaseExists(String database) {
+        scope().require(KeyScope.Kind.DATABASE, database);
+        return all.databaseExists(database);
+    }
+
+    @Override
+    public void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
+        scope().require(KeyScope.Kind.DATABASE, database);
+        if (dropIfExists) scope().requireWholeDatabase(database);
+        all.createDatabase(database, dropIfExists, deadline);
+    }
+
+    @Override
+    public void dropDatabase(String database, Deadline deadline) {
+        scope().requireWholeDatabase(database);
+        all.dropDatabase(database, deadline);
+    }
+
+    @Override
+    public List<CollectionInfo> listCollections(String database) {
+        scope().require(KeyScope.Kind.DATABASE, database);
         return all.listCollections(database).stream()
-                .filter(info -> scope.allows(info.name()))
+                .filter(info -> scope().allows(info.name()))
                 .toList();
     }
 
-    SortedMap<String, String> listAliases(String database) {
+    @Override
+    public boolean collectionExists(CollectionName name) {
+        return all.collectionExists(allowed(name));
+    }
+
+    @Override
+    public CollectionInfo openCollection(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+        return all.openCollection(allowed(name), spec, dropIfExists, deadline);
+    }
+
+    @Override
+    public CollectionInfo describeCollection(CollectionName name) {
+        return all.describeCollection(allowed(name));
+    }
+
+    @Override
+    public IndexParameters indexParameters(CollectionName name) {
+        return all.indexParameters(allowed(name));
+    }
+
+    @Override
+    public void dropCollection(CollectionName name, Deadline deadline) {
+        all.dropCollection(allowed(name), deadline);
+    }
+
+    @Override
+    public void switchCollection(CollectionSwitch change, Deadline deadline) {
+        requireUnlimitedKey();
+        all.switchCollection(change, deadline);
+    }
+
+    @Override
+    public void abandonLoad(CollectionName hidden, Deadline deadline) {
+        all.abandonLoad(allowed(hidden), deadline);
+    }
+
+    @Override
+    public List<CollectionName> listLoads() {
+        requireUnlimitedKey();
+        return all.listLoads();
+    }
+
+    @Override
+    public void updateDescription(CollectionName name, String description, Deadline deadline) {
+        all.updateDescription(allowed(name), description, deadline);
+    }
+
+    @Override
+    public CollectionInfo createCollection(
+            CollectionName name, CollectionDefinition definition, Deadline deadline) {
+        requireSettable(allowed(name), definition.properties().keySet());
+        return all.createCollection(name, definition, deadline);
+    }
+
+    @Override
+    public SortedMap<String, String> properties(CollectionName name) {
+        return all.properties(allowed(name));
+    }
+
+    @Override
+    public void updateProperties(
+            CollectionName name, Map<String, String> set, List<String> remove, Deadline deadline) {
+        requireSettable(allowed(name), set.keySet());
+        all.updateProperties(name, set, remove, deadline);
+    }
+
+    @Override
+    public void requirePropertySupport(Deadline deadline) {
+        all.requirePropertySupport(deadline);
+    }
+
+    @Override
+    public void requireFormatLevel(FormatLevel level, Deadline deadline) {
+        all.requireFormatLevel(level, deadline);
+    }
+
+    @Override
+    public int enabledFormatLevel() {
+        return all.enabledFormatLevel();
+    }
+
+    @Override
+    public int shardCount(CollectionName name) {
+        return all.shardCount(allowed(name));
+    }
+
+    @Override
+    public int shardsMax() {
+        return all.shardsMax();
+    }
+
+    @Override
+    public void refresh() {
+        all.refresh();
+    }
+
+    @Override
+    public SortedMap<String, String> listAliases(String database) {
+        if (!scope().isLimited()) return all.listAliases(database);
+        scope().require(KeyScope.Kind.DATABASE, database);
         var visible = new TreeMap<String, String>();
         all.listAliases(database)
                 .forEach(
                         (alias, collection) -> {
-                            if (scope.allows(new CollectionName(database, alias))
-                                    && scope.allows(new CollectionName(database, collection)))
+                            if (scope().allows(new CollectionName(database, alias))
+                                    && scope().allows(new CollectionName(database, collection)))
                                 visible.put(alias, collection);
                         });
         return visible;
     }
 
-    CollectionName resolve(CollectionName name) {
-        scope.require(name);
+    @Override
+    public void changeAliases(AliasChange change, Deadline deadline) {
+        if (scope().isLimited()) require(change);
+        all.changeAliases(change, deadline);
+    }
+
+    @Override
+    public CollectionName resolve(CollectionName name) {
+        scope().require(name);
         CollectionName collection = all.resolve(name);
-        if (scope.allows(collection)) return collection;
+        if (scope().allows(collection)) return collection;
         throw new HttpRejection(
                 403,
                 ErrorCodes.FORBIDDEN,
@@ -57,19 +195,36 @@ record ScopedCatalog(CatalogOperations all, KeyScope scope) {
                         .formatted(name.collection()));
     }
 
-    /** A coordinator also accepts an alias where it expects a collection's own name. */
-    void require(CollectionName name) {
-        if (scope.limitsCollections()) {
+    @Override
+    public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
+        return all.integerRouting(allowed(name), deadline);
+    }
+
+    @Override
+    public Map<String, Object> extraConfig(CollectionName name) {
+        return all.extraConfig(allowed(name));
+    }
+
+    /** Returns the given name, or throws a 403 if the caller has no access to it. */
+    CollectionName allowed(CollectionName name) {
+        // A coordinator also accepts an alias where it expects a collection's own name.
+        if (scope().limitsCollections()) {
             CollectionName _ = resolve(name);
         } else {
-            scope.require(name);
+            scope().require(name);
         }
+        return name;
+    }
+
+    private static void requireUnlimitedKey() {
+        if (scope().isLimited())
+            throw new IllegalStateException("this operation needs an unscoped backend");
     }
 
     /** A restore creates the aliases that its marker lists, without a check of their names. */
-    void requireSettable(CollectionName name, Set<?> properties) {
-        if (!scope.limitsCollections() || !RestoreMarker.recordsAliases(resolve(name), properties))
-            return;
+    private void requireSettable(CollectionName name, Set<String> properties) {
+        if (!scope().limitsCollections()
+                || !RestoreMarker.recordsAliases(resolve(name), properties)) return;
         throw new HttpRejection(
                 403,
                 ErrorCodes.FORBIDDEN,
@@ -78,11 +233,11 @@ record ScopedCatalog(CatalogOperations all, KeyScope scope) {
     }
 
     /** Checks every name of the change, and the collections to which its aliases point before. */
-    void require(AliasChange change) {
+    private void require(AliasChange change) {
         change.actions().stream()
                 .flatMap(action -> namesOf(action).stream())
                 .distinct()
-                .forEach(name -> require(new CollectionName(change.database(), name)));
+                .forEach(name -> allowed(new CollectionName(change.database(), name)));
     }
 
     private static List<String> namesOf(AliasAction action) {

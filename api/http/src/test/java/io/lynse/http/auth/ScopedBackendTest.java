@@ -1,0 +1,62 @@
+package io.lynse.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.backend.Backend;
+import io.lynse.backend.InMemoryDatabases;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.scope.ScopedBackend;
+import io.lynse.model.collection.CollectionName;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Tests the properties of the access rules that the compiler cannot check. */
+class ScopedBackendTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"databases=other", "databases=d collections=other"})
+    void everyOperationRefusesACollectionOutsideTheScope(String scope) throws Exception {
+        Backend backend = ScopedBackend.of(new InMemoryDatabases(false).backend());
+        var caller = new Caller(KeyGrant.PROCESS_KEY.withScope(KeyScope.parse(scope)), "test");
+        var request = ScopedValue.where(Caller.CURRENT, caller);
+        for (RecordComponent part : Backend.class.getRecordComponents()) {
+            Object operations = part.getAccessor().invoke(backend);
+            for (Method method : part.getType().getMethods()) {
+                List<Class<?>> types = List.of(method.getParameterTypes());
+                if (method.isDefault() || !types.contains(CollectionName.class)) continue;
+                Object[] arguments = types.stream().map(ScopedBackendTest::argument).toArray();
+                assertThatThrownBy(
+                                () -> request.call(() -> method.invoke(operations, arguments)),
+                                "%s",
+                                method)
+                        .hasCauseInstanceOf(HttpRejection.class);
+            }
+        }
+    }
+
+    @Test
+    void onlyConvenienceMethodsHaveADefault() {
+        assertThat(
+                        Stream.of(Backend.class.getRecordComponents())
+                                .flatMap(part -> Stream.of(part.getType().getMethods()))
+                                .filter(Method::isDefault)
+                                .map(Method::getName))
+                .as("ScopedBackend inherits a default method, and ignores a backend's override")
+                .isSubsetOf("checkWriteFilter", "retrieve", "scan", "searchSparse");
+    }
+
+    /** Returns a collection name, or the default value of any other type. */
+    private static Object argument(Class<?> type) {
+        return type == CollectionName.class
+                ? new CollectionName("d", "c")
+                : Array.get(Array.newInstance(type, 1), 0);
+    }
+}
