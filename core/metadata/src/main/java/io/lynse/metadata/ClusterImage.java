@@ -223,22 +223,7 @@ public record ClusterImage(
 
     /** Returns this first image of a cluster with another format level. */
     public ClusterImage withFormatLevel(int level) {
-        return new ClusterImage(
-                clusterId,
-                metaEpoch,
-                bucketCount,
-                durability,
-                databases,
-                collections,
-                groups,
-                nextCollectionId,
-                lease,
-                coordinators,
-                topology,
-                level,
-                logSettings,
-                drops,
-                labelRoutingFromMillis);
+        return new ImageUpdate(this).withFormatLevel(level);
     }
 
     public LabelRouting labelRouting() {
@@ -263,22 +248,7 @@ public record ClusterImage(
 
     /** Returns the image with other drop records, at the same version. */
     public ClusterImage withDrops(DropRecords records) {
-        return new ClusterImage(
-                clusterId,
-                metaEpoch,
-                bucketCount,
-                durability,
-                databases,
-                collections,
-                groups,
-                nextCollectionId,
-                lease,
-                coordinators,
-                topology,
-                formatLevel,
-                logSettings,
-                records,
-                labelRoutingFromMillis);
+        return new ImageUpdate(this).withDrops(records);
     }
 
     /** Returns the ids of all listed generations. */

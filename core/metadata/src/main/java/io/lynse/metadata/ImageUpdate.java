@@ -32,6 +32,7 @@ final class ImageUpdate {
     private final Map<LeaseImage.Holder, CoordinatorImage> coordinators;
     private @Nullable Topology topology;
     private int formatLevel;
+    private DropRecords drops;
     private long labelRoutingFromMillis;
     private @Nullable LogSettings logSettings;
 
@@ -46,6 +47,7 @@ final class ImageUpdate {
         coordinators = new LinkedHashMap<>(base.coordinators());
         topology = base.topology();
         formatLevel = base.formatLevel();
+        drops = base.drops();
         labelRoutingFromMillis = base.labelRoutingFromMillis();
         logSettings = base.logSettings();
     }
@@ -146,6 +148,16 @@ final class ImageUpdate {
                 || record instanceof MetadataRecord.ReshardingChanged;
     }
 
+    ClusterImage withFormatLevel(int level) {
+        formatLevel = level;
+        return build(base.metaEpoch());
+    }
+
+    ClusterImage withDrops(DropRecords records) {
+        drops = records;
+        return build(base.metaEpoch());
+    }
+
     /** Returns the image with another state of a resharding, at the same version. */
     ClusterImage withResharding(CollectionId origin, Resharding resharding) {
         changeResharding(origin, resharding);
@@ -176,7 +188,7 @@ final class ImageUpdate {
                 topology,
                 formatLevel,
                 logSettings,
-                base.drops(),
+                drops,
                 labelRoutingFromMillis);
     }
 
