@@ -3,9 +3,11 @@ package io.lynse.shippers;
 import static io.lynse.http.logs.LogTestServer.assertError;
 import static io.lynse.http.logs.LogTestServer.data;
 import static io.lynse.http.logs.LogTestServer.encoded;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;

@@ -6,8 +6,10 @@ import static io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry.SETTLED
 import static io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry.UNCONFIRMED;
 import static io.lynse.maintenance.retention.Surveys.files;
 import static io.lynse.text.Quantities.duration;
-import static java.util.Objects.requireNonNull;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
 
 import io.lynse.model.logs.LogSettings;
 

@@ -1,7 +1,8 @@
 package io.lynse.tests.routes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
