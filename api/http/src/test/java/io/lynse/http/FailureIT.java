@@ -2,6 +2,7 @@ package io.lynse.http;
 
 import static io.lynse.http.TestServer.body;
 import static io.lynse.http.TestServer.text;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.Backend;

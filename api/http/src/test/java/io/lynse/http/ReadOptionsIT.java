@@ -1,6 +1,7 @@
 package io.lynse.http;
 
 import static io.lynse.http.TestServer.body;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 

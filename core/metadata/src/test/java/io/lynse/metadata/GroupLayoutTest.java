@@ -2,6 +2,7 @@ package io.lynse.metadata;
 
 import static io.lynse.metadata.HostRulesTest.after;
 import static io.lynse.metadata.HostRulesTest.topology;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 

@@ -3,6 +3,7 @@ package io.lynse.streams;
 import static io.lynse.streams.LabeledEvent.NAMES;
 import static io.lynse.streams.LabeledEvent.VALUES;
 import static io.lynse.streams.LabeledEvent.pick;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

@@ -2,6 +2,7 @@ package io.lynse.coordinator.database;
 
 import static io.lynse.coordinator.database.FakeCluster.SG0;
 import static io.lynse.coordinator.database.FakeCluster.SG1;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;

@@ -4,6 +4,7 @@ import static io.lynse.coordinator.formation.FakeSeed.host;
 import static io.lynse.model.cluster.HostRole.INGEST;
 import static io.lynse.model.cluster.HostRole.META;
 import static io.lynse.model.cluster.HostRole.QUERY;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 

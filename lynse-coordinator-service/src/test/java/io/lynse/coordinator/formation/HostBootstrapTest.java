@@ -1,6 +1,7 @@
 package io.lynse.coordinator.formation;
 
 import static io.lynse.coordinator.formation.FakeSeed.host;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

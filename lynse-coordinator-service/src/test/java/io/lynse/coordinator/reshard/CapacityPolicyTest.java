@@ -4,6 +4,7 @@ import static io.lynse.coordinator.reshard.Resource.CODE_INDEX_MEMORY;
 import static io.lynse.coordinator.reshard.Resource.DISK;
 import static io.lynse.coordinator.reshard.Resource.GRAPH_HEAP;
 import static io.lynse.coordinator.reshard.Resource.GRAPH_MEMORY;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.reshard.CapacityPolicy.Demand;

@@ -2,6 +2,7 @@ package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.RunningShard.join;
 import static io.lynse.shard.grpc.RunningShard.readFence;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,6 +2,7 @@ package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.RunningShard.fence;
 import static io.lynse.shard.grpc.RunningShard.view;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -3,6 +3,7 @@ package io.lynse.shard.grpc;
 import static io.lynse.shard.grpc.RunningShard.fence;
 import static io.lynse.shard.grpc.RunningShard.header;
 import static io.lynse.shard.grpc.RunningShard.readFence;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,6 +1,7 @@
 package io.lynse.http.tomcat;
 
 import static io.lynse.http.tomcat.RawConnection.get;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;

@@ -32,7 +32,7 @@ final class TenantFilterCheck {
         throw Violations.of(
                 "Tenant filter required by `" + TenantFilterSetting.KEY + "`",
                 "Add a `match` with `value` or `any` to the top-level `must` of the filter, on one"
-                    + " of these keys: "
+                        + " of these keys: "
                         + new TreeSet<>(tenantPaths)
                         + ".");
     }

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.collection;
 
 import static io.lynse.qdrant.model.Fixtures.parse;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.backend.Backend;

@@ -3,6 +3,7 @@ package io.lynse.qdrant.model;
 import static io.lynse.qdrant.model.Fixtures.SCHEMA;
 import static io.lynse.qdrant.model.Fixtures.assertRejected;
 import static io.lynse.qdrant.model.Fixtures.parse;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.row.RowId;

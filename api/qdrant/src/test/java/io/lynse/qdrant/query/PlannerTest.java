@@ -3,6 +3,7 @@ package io.lynse.qdrant.query;
 import static io.lynse.qdrant.query.Fixtures.parse;
 import static io.lynse.qdrant.query.Fixtures.plane;
 import static io.lynse.qdrant.query.Fixtures.values;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -5,6 +5,7 @@ import static io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry.RUNNING
 import static io.lynse.maintenance.retention.Surveys.NOW;
 import static io.lynse.maintenance.retention.Surveys.clocks;
 import static io.lynse.maintenance.retention.Surveys.files;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 

@@ -2,6 +2,7 @@ package io.lynse.maintenance.retention;
 
 import static io.lynse.maintenance.retention.Surveys.clocks;
 import static io.lynse.maintenance.retention.Surveys.files;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.logs.LogSettings;

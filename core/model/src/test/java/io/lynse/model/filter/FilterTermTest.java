@@ -4,6 +4,7 @@ import static io.lynse.model.filter.FilterTerm.all;
 import static io.lynse.model.filter.FilterTerm.any;
 import static io.lynse.model.filter.FilterTerm.not;
 import static io.lynse.model.filter.FilterTerm.verbatim;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;

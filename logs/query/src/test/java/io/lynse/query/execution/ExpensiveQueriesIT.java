@@ -3,6 +3,7 @@ package io.lynse.query.execution;
 import static io.lynse.query.api.QueryException.Code.QUERY_MEMORY_EXCEEDED;
 import static io.lynse.query.api.QueryException.Code.QUERY_TIMEOUT;
 import static io.lynse.query.api.QueryException.Code.QUERY_TOO_LARGE;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

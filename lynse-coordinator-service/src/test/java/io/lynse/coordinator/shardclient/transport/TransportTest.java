@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient.transport;
 
 import static io.lynse.coordinator.shardclient.transport.Transport.GRPC;
 import static io.lynse.coordinator.shardclient.transport.Transport.HTTP;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 

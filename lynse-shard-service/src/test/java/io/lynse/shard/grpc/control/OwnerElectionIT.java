@@ -2,6 +2,7 @@ package io.lynse.shard.grpc.control;
 
 import static io.lynse.shard.grpc.control.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.control.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.Command;

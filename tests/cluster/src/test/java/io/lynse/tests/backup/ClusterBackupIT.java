@@ -1,6 +1,7 @@
 package io.lynse.tests.backup;
 
 import static io.lynse.tests.backup.BackupClient.named;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -2,6 +2,7 @@ package io.lynse.tests.replication;
 
 import static io.lynse.tests.replication.ManualCluster.TIMEOUT;
 import static io.lynse.tests.replication.ManualCluster.deadline;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;

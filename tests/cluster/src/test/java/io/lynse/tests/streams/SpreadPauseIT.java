@@ -1,6 +1,7 @@
 package io.lynse.tests.streams;
 
 import static io.lynse.tests.streams.NumberedEvents.numbers;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

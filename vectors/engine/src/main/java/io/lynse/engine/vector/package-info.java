@@ -3,4 +3,3 @@
 package io.lynse.engine.vector;
 
 import org.jspecify.annotations.NullMarked;
-

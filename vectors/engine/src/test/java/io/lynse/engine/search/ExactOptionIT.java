@@ -2,6 +2,7 @@ package io.lynse.engine.search;
 
 import static io.lynse.engine.vector.hnsw.HnswFixture.DIMENSION;
 import static io.lynse.engine.vector.hnsw.HnswFixture.K;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.TestEngine;

@@ -1,6 +1,7 @@
 package io.lynse.engine.vector;
 
 import static io.lynse.engine.vector.SinglePassInput.BLOCK_BYTES;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -3,4 +3,3 @@
 package io.lynse.engine.derived.cache;
 
 import org.jspecify.annotations.NullMarked;
-

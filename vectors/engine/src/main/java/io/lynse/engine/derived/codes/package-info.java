@@ -3,4 +3,3 @@
 package io.lynse.engine.derived.codes;
 
 import org.jspecify.annotations.NullMarked;
-

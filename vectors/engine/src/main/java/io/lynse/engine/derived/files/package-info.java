@@ -3,4 +3,3 @@
 package io.lynse.engine.derived.files;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.lynse.engine.inverted.field;
 
 import org.jspecify.annotations.NullMarked;
-

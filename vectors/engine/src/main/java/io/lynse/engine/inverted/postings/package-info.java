@@ -3,4 +3,3 @@
 package io.lynse.engine.inverted.postings;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.lynse.engine.inverted.sparse;
 
 import org.jspecify.annotations.NullMarked;
-

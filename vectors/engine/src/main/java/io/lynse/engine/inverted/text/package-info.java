@@ -3,4 +3,3 @@
 package io.lynse.engine.inverted.text;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.lynse.engine.vector.codes;
 
 import org.jspecify.annotations.NullMarked;
-

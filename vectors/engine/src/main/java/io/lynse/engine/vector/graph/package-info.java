@@ -6,4 +6,3 @@
 package io.lynse.engine.vector.graph;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -6,4 +6,3 @@
 package io.lynse.engine.vector.half;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -6,4 +6,3 @@
 package io.lynse.engine.vector.hnsw;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.lynse.engine.vector.ivf;
 
 import org.jspecify.annotations.NullMarked;
-

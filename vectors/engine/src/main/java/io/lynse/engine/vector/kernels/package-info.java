@@ -7,4 +7,3 @@
 package io.lynse.engine.vector.kernels;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -2,4 +2,3 @@
 package io.lynse.engine.derived.cache;
 
 import org.jspecify.annotations.NullMarked;
-

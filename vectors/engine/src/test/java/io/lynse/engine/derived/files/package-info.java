@@ -2,4 +2,3 @@
 package io.lynse.engine.derived.files;
 
 import org.jspecify.annotations.NullMarked;
-

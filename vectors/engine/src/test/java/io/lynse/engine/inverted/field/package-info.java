@@ -2,4 +2,3 @@
 package io.lynse.engine.inverted.field;
 
 import org.jspecify.annotations.NullMarked;
-

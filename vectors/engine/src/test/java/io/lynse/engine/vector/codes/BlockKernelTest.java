@@ -1,6 +1,7 @@
 package io.lynse.engine.vector.codes;
 
 import static io.lynse.engine.vector.codes.BlockKernel.ROWS;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 

@@ -3,6 +3,7 @@ package io.lynse.engine.vector.graph.scoring;
 import static io.lynse.engine.vector.graph.scoring.CodeKernel.CHUNK_WORDS;
 import static io.lynse.engine.vector.graph.scoring.CodeKernel.LANES;
 import static io.lynse.engine.vector.graph.scoring.CodeKernel.SHORTS;
+
 import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.I2F;
 import static jdk.incubator.vector.VectorOperators.LSHL;
