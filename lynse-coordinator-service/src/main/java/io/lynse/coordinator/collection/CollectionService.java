@@ -194,11 +194,11 @@ public final class CollectionService {
             CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         if (!dropIfExists) return open(name, spec, deadline);
         spec.requireValid(); // validate before the old collection is dropped
-        requireShards(spec, deadline);
-        requireMappings();
-        requireName(name, deadline);
-        requireCurrentMetadata(deadline);
-        unknownShards.requireCreatable(name, spec.shards(), deadline);
+        requireCreatable(name, spec, deadline);
+        MetadataSize.requireRoom(
+                authority.image(),
+                new Command.DropCollection(name),
+                new Command.DeclareCollection(name, spec, IndexMode.DEFAULT));
         boolean dropped = drop(name, deadline);
         try {
             return open(name, spec, deadline);
@@ -209,14 +209,18 @@ public final class CollectionService {
         }
     }
 
-    private CollectionImage open(CollectionName name, CollectionSpec spec, Deadline deadline) {
-        var existing = catalog.find(name);
-        if (existing.isPresent()) return checkElementType(existing.get(), spec);
+    private void requireCreatable(CollectionName name, CollectionSpec spec, Deadline deadline) {
         requireShards(spec, deadline);
         requireMappings();
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         unknownShards.requireCreatable(name, spec.shards(), deadline);
+    }
+
+    private CollectionImage open(CollectionName name, CollectionSpec spec, Deadline deadline) {
+        var existing = catalog.find(name);
+        if (existing.isPresent()) return checkElementType(existing.get(), spec);
+        requireCreatable(name, spec, deadline);
         loads.abandonAllOf(name, deadline);
         LeaseEpoch lease;
         try {
@@ -633,8 +637,7 @@ public final class CollectionService {
     }
 
     private LeaderCommands.Result propose(Command command, Deadline deadline) {
-        Optional<LynseError> tooLarge = MetadataSize.growthError(authority.image(), command);
-        if (tooLarge.isPresent()) throw new LynseException(tooLarge.get());
+        MetadataSize.requireRoom(authority.image(), command);
         return commands.propose(command, deadline.atMost(PROPOSAL_TIMEOUT));
     }
 

@@ -69,10 +69,8 @@ public record OwnerSettings(Duration electionTimeoutMin, long raftSnapshotThresh
         RaftServerConfigKeys.Log.setPurgeGap(properties, 100);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, millis(0));
-        // Ratis has one limit for an entry and for a batch. The first entry of a restored cluster
-        // is
-        // its whole image. The count keeps batches of other entries within the message limit of
-        // older owners.
+        // Ratis has one limit for an entry and a batch, and a restore stores its image in one
+        // entry. The count keeps a batch of property changes below 0.6.0's message limit.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
                 properties, SizeInBytes.valueOf(MetadataSize.ENTRY_BYTES_MAX));
         RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 32);

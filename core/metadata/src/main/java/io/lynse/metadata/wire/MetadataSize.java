@@ -1,12 +1,11 @@
 package io.lynse.metadata.wire;
 
 import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.wire.v1.MetadataImage;
-
-import java.util.Optional;
 
 /**
  * Limits the size of the encoded cluster metadata, which must fit into one message and one Raft
@@ -29,27 +28,27 @@ public final class MetadataSize {
      */
     public static final int COMMAND_BYTES_MAX = (2 << 20) - 128;
 
+    private static final String FULL =
+            "the cluster metadata can have at most %s bytes, but this change would leave %s. Drop"
+                + " collections or aliases, or shorten descriptions and properties";
+
     private MetadataSize() {}
 
-    /**
-     * Returns an error if a client's command would enlarge the metadata beyond {@link #BYTES_MAX}.
-     */
-    public static Optional<LynseError> growthError(ClusterImage image, Command command) {
-        var fenced = new Command.UnderLease(image.lease().epoch(), command);
-        if (!(Decision.decide(image, fenced) instanceof Decision.Accepted(var records))
-                || records.isEmpty()) return Optional.empty();
-        ClusterImage next = image.applyAll(records);
-        int bytes = catalogBytes(next);
-        if (bytes <= BYTES_MAX || bytes <= catalogBytes(image)) return Optional.empty();
-        return Optional.of(
-                LynseError.invalid(
-                        "metadata",
-                        "the cluster metadata can have at most "
-                                + BYTES_MAX
-                                + " bytes, but this change would leave "
-                                + bytes
-                                + ". Drop collections or aliases, or shorten descriptions and"
-                                + " properties"));
+    /** Throws if one of a client's commands, applied in order, would exceed a limit. */
+    public static void requireRoom(ClusterImage image, Command... commands) {
+        for (Command command : commands) {
+            var fenced = new Command.UnderLease(image.lease().epoch(), command);
+            int size = CommandWire.command(fenced).getSerializedSize();
+            if (size > COMMAND_BYTES_MAX)
+                throw new LynseException(new LynseError.PayloadTooLarge(size, COMMAND_BYTES_MAX));
+            if (!(Decision.decide(image, fenced) instanceof Decision.Accepted accepted)) continue;
+            ClusterImage next = image.applyAll(accepted.records());
+            int bytes = catalogBytes(next);
+            if (bytes > BYTES_MAX && bytes > catalogBytes(image))
+                throw new LynseException(
+                        LynseError.invalid("metadata", FULL.formatted(BYTES_MAX, bytes)));
+            image = next;
+        }
     }
 
     /**

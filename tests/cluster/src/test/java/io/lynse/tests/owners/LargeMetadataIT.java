@@ -191,16 +191,15 @@ class LargeMetadataIT {
     @Test
     void fullMetadataCanShrinkButNotGrow() {
         var first = new CollectionId(1);
-        assertThat(MetadataSize.growthError(LARGE, new Command.CreateDatabase("new")))
-                .containsInstanceOf(LynseError.InvalidArgument.class);
+        assertThatThrownBy(() -> MetadataSize.requireRoom(LARGE, new Command.CreateDatabase("new")))
+                .isInstanceOf(LynseException.class);
         assertThat(
                         List.of(
                                 new Command.CreateDatabase("db"),
                                 new Command.DropCollection(new CollectionName("db", "c1")),
                                 new Command.UpdateDescription(
                                         first, "y".repeat(DESCRIPTION_BYTES - 1))))
-                .allSatisfy(
-                        command -> assertThat(MetadataSize.growthError(LARGE, command)).isEmpty());
+                .allSatisfy(command -> MetadataSize.requireRoom(LARGE, command));
     }
 
     private static ClusterImage largeImage() {
