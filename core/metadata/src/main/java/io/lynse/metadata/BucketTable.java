@@ -4,6 +4,7 @@ import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -86,6 +87,14 @@ public final class BucketTable {
     public int groupNumberOf(int bucket) {
         Objects.checkIndex(bucket, bucketCount);
         return owners == null ? bucket % groups.size() : owners[bucket];
+    }
+
+    /** Returns the group number of each bucket as two big-endian bytes. */
+    public byte[] encodeNumbers() {
+        var bytes = ByteBuffer.allocate(bucketCount * Short.BYTES);
+        for (int bucket = 0; bucket < bucketCount; bucket++)
+            bytes.putShort((short) groupNumberOf(bucket));
+        return bytes.array();
     }
 
     /** Returns a view of the group name of each bucket, as JSON documents show it. */

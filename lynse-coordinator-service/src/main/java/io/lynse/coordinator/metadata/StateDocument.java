@@ -94,16 +94,8 @@ public final class StateDocument {
     static void putCompact(Map<String, @Nullable Object> entry, BucketTable table) {
         entry.put("bucket_groups", table.groups().stream().map(ShardGroupId::value).toList());
         if (!table.isStriped()) {
-            entry.put("bucket_numbers", numbers(table));
+            entry.put("bucket_numbers", Base64.getEncoder().encodeToString(table.encodeNumbers()));
         }
-    }
-
-    private static String numbers(BucketTable table) {
-        var bytes = ByteBuffer.allocate(table.bucketCount() * Short.BYTES);
-        for (int bucket = 0; bucket < table.bucketCount(); bucket++) {
-            bytes.putShort((short) table.groupNumberOf(bucket));
-        }
-        return Base64.getEncoder().encodeToString(bytes.array());
     }
 
     /**

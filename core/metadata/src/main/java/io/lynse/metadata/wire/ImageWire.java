@@ -229,13 +229,7 @@ public final class ImageWire {
     static MetadataBuckets buckets(BucketTable table) {
         var out = MetadataBuckets.newBuilder().setCount(table.bucketCount());
         table.groups().forEach(group -> out.addGroups(group.value()));
-        if (!table.isStriped()) {
-            var numbers = ByteBuffer.allocate(table.bucketCount() * Short.BYTES);
-            for (int bucket = 0; bucket < table.bucketCount(); bucket++) {
-                numbers.putShort((short) table.groupNumberOf(bucket));
-            }
-            out.setNumbers(ByteString.copyFrom(numbers.flip()));
-        }
+        if (!table.isStriped()) out.setNumbers(ByteString.copyFrom(table.encodeNumbers()));
         return out.build();
     }
 

@@ -30,7 +30,7 @@ public final class MetadataSize {
 
     private static final String FULL =
             "the cluster metadata can have at most %s bytes, but this change would leave %s. Drop"
-                + " collections or aliases, or shorten descriptions and properties";
+                    + " collections or aliases, or shorten descriptions and properties";
 
     private MetadataSize() {}
 

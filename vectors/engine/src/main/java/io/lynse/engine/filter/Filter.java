@@ -47,7 +47,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /** A parsed {@code where} condition that can be evaluated against rows. Immutable. */
 public final class Filter {
@@ -181,19 +180,6 @@ public final class Filter {
     public BiPredicate<RowId, byte[]> rowTest() {
         Matcher matcher = matcher(NO_DEADLINE);
         return (id, fields) -> matcher.matches(id, EncodedAttachments.NONE, fields, 0);
-    }
-
-    /**
-     * Like {@link #rowTest}, for a caller that has no row ids.
-     *
-     * @throws LynseException InvalidArgument if the filter uses the id
-     */
-    public Predicate<byte[]> rowPredicate() {
-        if (usesRowId)
-            throw invalidFilter(
-                    0, "this operation does not support HAS_ID, HAS_DIGEST or IN_SLICE");
-        Matcher matcher = matcher(NO_DEADLINE);
-        return fields -> matcher.matches(fields, 0);
     }
 
     /** Returns whether the evaluation can overflow the default stack of a thread. */

@@ -9,6 +9,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.field.Fields;
 import io.lynse.model.filter.Condition;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -231,7 +232,10 @@ class FilterTest {
     @Test
     void topLevelFieldWithDotTakesPrecedenceOverNestedKey() {
         byte[] row = Fields.of(Map.of("a.b", 1, "a", Map.of("b", 2))).encoded();
-        assertThat(Filter.of(new Condition("a.b = 1 AND \"a.b\" = 1")).rowPredicate().test(row))
+        assertThat(
+                        Filter.of(new Condition("a.b = 1 AND \"a.b\" = 1"))
+                                .rowTest()
+                                .test(RowId.of(1), row))
                 .isTrue();
     }
 

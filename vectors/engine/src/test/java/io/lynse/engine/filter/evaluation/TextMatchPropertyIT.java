@@ -198,11 +198,11 @@ class TextMatchPropertyIT {
             }
         }
         indexed.sort(RowId.ORDER);
-        Predicate<byte[]> evaluator = Filter.of(condition).rowPredicate();
+        var evaluator = Filter.of(condition).rowTest();
         assertThat(indexed)
                 .as("%s", query.where())
                 .isEqualTo(ids(model, query.model()))
-                .isEqualTo(ids(model, row -> evaluator.test(row.fields().encoded())));
+                .isEqualTo(ids(model, row -> evaluator.test(RowId.of(1), row.fields().encoded())));
     }
 
     private static List<RowId> ids(Map<RowId, Row> model, Predicate<Row> test) {

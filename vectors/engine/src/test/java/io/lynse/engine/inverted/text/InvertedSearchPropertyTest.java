@@ -33,6 +33,7 @@ import io.lynse.model.request.Deadline;
 import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;
 import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
 import io.lynse.model.row.Vectors;
 import io.lynse.model.row.WriteKind;
 import io.lynse.model.search.Hits;
@@ -340,13 +341,13 @@ class InvertedSearchPropertyTest {
 
     private static FilteredRows scope(ReadView view, @Nullable Condition where) throws IOException {
         if (where == null) return FilteredRows.all(view);
-        var matches = Filter.of(where).rowPredicate();
+        var matches = Filter.of(where).rowTest();
         var selected = new ArrayList<FixedBitSet>();
         for (ViewPart part : view.parts()) {
             var bits = new FixedBitSet(Math.max(1, part.size()));
             PartRows rows = part.rows();
             for (int row = 0; row < part.size(); row++) {
-                if (matches.test(rows.fields(row))) bits.set(row);
+                if (matches.test(RowId.of(1), rows.fields(row))) bits.set(row);
             }
             selected.add(bits);
         }
