@@ -50,6 +50,12 @@ final class BeamCalibration {
                     ? Float.POSITIVE_INFINITY
                     : BeamSearch.distance(~nearest.top());
         }
+
+        /** Also compares the node, because a SIMD sum can round differently once it is compiled. */
+        boolean isHit(long key) {
+            return BeamSearch.distance(key) <= bound()
+                    || BeamSearch.node(key) == BeamSearch.node(~nearest.top());
+        }
     }
 
     private BeamCalibration() {}
@@ -167,8 +173,7 @@ final class BeamCalibration {
         // If the graph gives no answer, the caller scans, which finds every row.
         if (!search.search(sample.query, beam, K, null, Integer.MAX_VALUE)) return K;
         int hits = 0;
-        while (hits < Math.min(K, search.resultCount())
-                && BeamSearch.distance(search.result(hits)) <= sample.bound()) {
+        while (hits < Math.min(K, search.resultCount()) && sample.isHit(search.result(hits))) {
             hits++;
         }
         return hits;
