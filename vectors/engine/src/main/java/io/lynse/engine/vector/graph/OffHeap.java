@@ -15,7 +15,7 @@ public final class OffHeap {
 
     /**
      * Returns its argument. Call it at each use, because a field does not keep the type. It works
-     * only if it is inlined.
+     * only if it is inlined, which {@code bin/jvm.options} ensures.
      *
      * @param memory a native or mapped segment
      */
