@@ -50,10 +50,10 @@ class RowErasureIT {
                     .until(() -> traces(SECRET).toString().contains(".index"));
             call(api, "/snapshot_collection", Map.of("snapshot_path", "old"));
             call(api, "/export_collection", Map.of("export_path", "exports/old"));
-            // An upload beside the writes can have the blob only in its log. The backup would reuse
-// that upload, unless a write follows the blob's flush.
-call(api, "/checkpoint", Map.of());
-api.callWithRetry("/create_database", Map.of("database_name", "other"));
+            // An upload beside the writes can have the blob only in its log. The backup would
+            // reuse that upload, unless a write follows the blob's flush.
+            call(api, "/checkpoint", Map.of());
+            api.callWithRetry("/create_database", Map.of("database_name", "other"));
             new BackupClient(api).run("create", Map.of("name", "old"));
             assertThat(traces(SECRET).toString()).contains(".wal", ".dvd", "-pack-");
             deleteAndErase(api);
