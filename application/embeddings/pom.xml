@@ -16,5 +16,6 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-backend</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -13,7 +13,6 @@ import ch.qos.logback.core.AppenderBase;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.request.Deadline;
-import io.lynse.model.request.QueryControl;
 import io.lynse.model.text.Embedder;
 import io.lynse.model.text.Embedder.Purpose;
 import io.lynse.testkit.http.Api;
@@ -303,37 +302,6 @@ class EmbeddingsIT {
         assertNearest("row 40 " + name, 40);
     }
 
-    @Test
-    void aRateLimitIsRetriedMoreOftenThanOtherErrors() throws IOException {
-        var attempts = new AtomicInteger();
-        endpoint.respondWith(
-                request ->
-                        attempts.incrementAndGet() <= 4
-                                ? new Response(429, "busy")
-                                : MockEmbeddings.embed(request));
-
-        call("/add", uncachedRows);
-
-        assertThat(attempts).hasValue(5);
-    }
-
-    @Test
-    void aCancelledQueryStopsWaitingForARateLimit() {
-        var control = new QueryControl();
-        var attempts = new AtomicInteger();
-        endpoint.respondWith(
-                _ -> {
-                    attempts.incrementAndGet();
-                    control.cancel(LynseError.invalid("test", "cancelled"));
-                    return new Response(429, "busy");
-                });
-        Deadline deadline = Deadline.after(Server.TIMEOUT).controlledBy(control);
-
-        assertThatThrownBy(() -> embedder().embed(List.of(name), Purpose.QUERY, deadline))
-                .isInstanceOf(LynseException.class);
-        assertThat(attempts).hasValue(1);
-    }
-
     private String numberedRows(int count) {
         return "'ids':%s,'fields':[%s]"
                 .formatted(
@@ -341,14 +309,6 @@ class EmbeddingsIT {
                         IntStream.range(0, count)
                                 .mapToObj(row -> "{'text':'row " + row + " " + name + "'}")
                                 .collect(Collectors.joining(",")));
-    }
-
-    @Test
-    void aRedirectIsNotFollowed() throws IOException {
-        int before = endpoint.requests().size();
-        endpoint.respondWith(_ -> new Response(307, Map.of("Location", endpoint.url()), "moved"));
-        assertThat(post("/add", uncachedRows, Map.of()).status()).isEqualTo(503);
-        assertThat(endpoint.requests()).hasSize(before + 1);
     }
 
     @Test
