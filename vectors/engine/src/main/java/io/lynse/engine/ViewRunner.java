@@ -5,6 +5,7 @@ import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.derived.container.IndexUnavailableException;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
@@ -37,6 +38,7 @@ final class ViewRunner {
     private static final Logger log = LoggerFactory.getLogger(ViewRunner.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
+    private static final int RETRIES_PER_SEGMENT = 4;
 
     private final Supplier<CatalogImage> catalog;
     private final OpenCollections collections;
@@ -151,7 +153,7 @@ final class ViewRunner {
         ReadView view = collection.view();
         long startNanos = System.nanoTime();
         try {
-            return function.apply(info, view);
+            return applyWithRetries(function, info, view);
         } catch (UncheckedIOException failed) {
             throw failed.getCause() instanceof CorruptIndexException corruption
                     ? collection.reportCorruption(corruption)
@@ -168,6 +170,30 @@ final class ViewRunner {
         } finally {
             readLoad.record(System.nanoTime() - startNanos);
             release(view);
+        }
+    }
+
+    /**
+     * Repeats a read that lost an index. The next attempt scans that segment, or uses the rebuilt
+     * index.
+     */
+    private static <T> T applyWithRetries(
+            ViewFunction<T> function, CollectionInfo info, ReadView view) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return function.apply(info, view);
+            } catch (IndexUnavailableException lost) {
+                if (attempt > RETRIES_PER_SEGMENT * view.segments().size())
+                    throw new LynseException(
+                            new LynseError.Unavailable(
+                                    "the index files of collection "
+                                            + info.id()
+                                            + " were replaced repeatedly during the read; retry the"
+                                            + " request. If the error persists, check the node's"
+                                            + " disk",
+                                    RETRY_AFTER),
+                            lost);
+            }
         }
     }
 

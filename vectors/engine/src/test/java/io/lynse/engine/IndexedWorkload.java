@@ -119,6 +119,16 @@ public final class IndexedWorkload {
 
     /** Returns the answers by their requests, which depend only on the seed. */
     public static Map<String, Object> answers(Engine engine, CollectionId id, long seed) {
+        return answers(engine, id, seed, /* withScores= */ true);
+    }
+
+    /** Like {@link #answers}, without the text and sparse searches. */
+    public static Map<String, Object> selections(Engine engine, CollectionId id, long seed) {
+        return answers(engine, id, seed, /* withScores= */ false);
+    }
+
+    private static Map<String, Object> answers(
+            Engine engine, CollectionId id, long seed, boolean withScores) {
         var random = new Random(seed);
         var answers = new TreeMap<String, Object>();
         RequestMemory memory = RequestMemory.unbounded();
@@ -148,14 +158,17 @@ public final class IndexedWorkload {
             answers.put(
                     "facet " + filter, engine.facet(id, "meta.tags", where, 100, memory, DEADLINE));
             answers.put("order " + filter, engine.orderBy(id, order, where, 15, memory, DEADLINE));
-            answers.put(
-                    "idf " + filter,
-                    engine.sparseStatistics(id, null, sparse, where, memory, DEADLINE));
-            answers.put(
-                    "sparse " + filter,
-                    ranking(engine.searchSparse(id, sparse, options, memory, DEADLINE)));
-            answers.put(
-                    "bm25 " + filter, ranking(engine.searchText(id, text, null, memory, DEADLINE)));
+            if (withScores) {
+                answers.put(
+                        "idf " + filter,
+                        engine.sparseStatistics(id, null, sparse, where, memory, DEADLINE));
+                answers.put(
+                        "sparse " + filter,
+                        ranking(engine.searchSparse(id, sparse, options, memory, DEADLINE)));
+                answers.put(
+                        "bm25 " + filter,
+                        ranking(engine.searchText(id, text, null, memory, DEADLINE)));
+            }
             answers.put(
                     "page " + filter,
                     engine.readPage(

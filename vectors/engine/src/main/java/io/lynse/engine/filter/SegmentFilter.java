@@ -143,7 +143,7 @@ public final class SegmentFilter implements IndexPlanner.IndexSource {
     private void buildMissingIndexes() {
         for (SegmentIndexKey<?> key : missing.stream().limit(BUILDS_MAX).toList()) {
             if (plan.rowsMax() <= segment.size() / BUILD_DIVISOR) return;
-            Accountable built = cache.getOrBuild(segment, key, deadline);
+            Accountable built = verified(cache.getOrBuild(segment, key, deadline));
             if (built == null) continue;
             indexes.put(key, built);
             missing.remove(key);
@@ -164,8 +164,20 @@ public final class SegmentFilter implements IndexPlanner.IndexSource {
     }
 
     private @Nullable Accountable readyIndex(SegmentIndexKey<?> key, int pathChars) {
-        Accountable index = indexes.computeIfAbsent(key, _ -> cache.find(segment, key));
+        Accountable index = indexes.computeIfAbsent(key, _ -> verified(cache.find(segment, key)));
         if (index == null && pathChars <= PATH_CHARS_MAX) missing.add(key);
         return index;
+    }
+
+    /**
+     * Matches are cached and select the rows of writes, so they must never come from a corrupt
+     * block.
+     */
+    private static @Nullable Accountable verified(@Nullable Accountable index) {
+        return switch (index) {
+            case null -> null;
+            case FieldIndex field -> field.verified();
+            default -> ((InvertedIndex) index).verified();
+        };
     }
 }

@@ -158,7 +158,8 @@ public final class ValueReader {
     private @Nullable ValueIndex index(Part part, ValueIndexKey key) {
         if (!(part.rows() instanceof SegmentView segment)
                 || key.path().length() > SegmentFilter.PATH_CHARS_MAX) return null;
-        return indexes.getOrScan(segment, key, part.selectedRows(), deadline);
+        ValueIndex index = indexes.getOrScan(segment, key, part.selectedRows(), deadline);
+        return index == null ? null : new ValueIndex(index.postings().verified());
     }
 
     private void scan(Part part, ValueIndexKey key, ValueConsumer consumer) throws IOException {

@@ -101,6 +101,7 @@ public final class PageReader {
                 unordered.add(part);
                 continue;
             }
+            index = index.verified();
             int from = after == null ? 0 : index.firstAtOrAfter(after.stamp());
             if (from < part.part.size()) {
                 ordered.add(new OrderedRows(part, index, from, part.stamp(index.row(from))));

@@ -156,7 +156,7 @@ public final class RowReader {
                     && part.size() > order.limit()
                     && part instanceof SegmentView segment
                     && stamps.of(segment) instanceof StampIndex index) {
-                offerFromIndex(p, index, order);
+                offerFromIndex(p, index.verified(), order);
                 continue;
             }
             for (int row = 0; row < part.size(); row++) {

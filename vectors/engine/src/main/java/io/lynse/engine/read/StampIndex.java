@@ -36,6 +36,11 @@ public record StampIndex(InvertedIndex postings) implements Accountable {
         }
     }
 
+    /** See {@link InvertedIndex#verified}. */
+    StampIndex verified() {
+        return new StampIndex(postings.verified());
+    }
+
     /** Returns the row at a position in stamp order. */
     int row(int position) {
         return postings.row(position);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.RandomRows;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
 import io.lynse.engine.multivector.MultivectorIndexKey;
@@ -127,26 +128,24 @@ class VectorPurgeIT {
             indexes.recordScan(SparseIndexKey.of("kept"), ROWS);
             indexes.recordScan(SparseIndexKey.of("s"), ROWS);
             indexes.recordScan(new MultivectorIndexKey("m", DIMENSION), ROWS);
-            awaitIndexFiles(3);
+            awaitIndexes(id, 3);
 
             for (var removed : List.of(RemovedVectors.sparse("s"), RemovedVectors.field("m")))
                 test.apply(EntryType.REMOVE_VECTORS, DefinitionWire.message(id, removed.removal()));
 
-            awaitIndexFiles(1);
+            awaitIndexes(id, 1);
         }
     }
 
-    private void awaitIndexFiles(int count) {
+    private void awaitIndexes(CollectionId id, int count) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .untilAsserted(
-                        () -> {
-                            try (Stream<Path> files =
-                                    Files.walk(directory.resolve("a/collections"))) {
-                                assertThat(files.filter(file -> file.toString().endsWith(".index")))
-                                        .hasSize(count);
-                            }
-                        });
+                        () ->
+                                assertThat(
+                                                StoredFiles.indexLabels(
+                                                        directory.resolve("a/collections/" + id)))
+                                        .hasSize(count));
     }
 
     private TestEngine open(String name) {

@@ -1,29 +1,32 @@
 package io.lynse.engine.derived.files;
 
 import io.lynse.engine.derived.cache.BuildMemory;
+import io.lynse.engine.derived.container.IndexContainer;
+import io.lynse.engine.derived.container.IndexSection;
 import io.lynse.engine.inverted.postings.IndexFile;
 import io.lynse.engine.inverted.postings.IndexMerger;
 import io.lynse.engine.inverted.postings.IndexRun;
 import io.lynse.engine.inverted.postings.InvertedIndexBuilder;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.segment.PartRows;
-import io.lynse.files.DurableFiles;
+import io.lynse.files.MappingBudget;
+import io.lynse.files.MappingUsage.Purpose;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 
+import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Builds one index file by an external merge sort. Rows are inverted on the heap in runs of bounded
- * size, which are spilled to temporary files and merged. The index of a merge's source is already
- * such a run. Not thread-safe.
+ * Builds one index of a segment by an external merge sort. Rows are inverted on the heap in runs of
+ * bounded size, which are spilled to temporary files and merged. The index of a merge's source is
+ * already such a run. Not thread-safe.
  */
 final class IndexFileBuilder implements AutoCloseable {
 
@@ -32,11 +35,6 @@ final class IndexFileBuilder implements AutoCloseable {
 
     /** A run may reach this size even if other uses need the memory. */
     private static final long RUN_BYTES_MIN = 1 << 20;
-
-    /**
-     * Only an fsync reports a failed writeback. It would slow down the small files of each flush.
-     */
-    private static final long FSYNC_BYTES_MIN = 16 << 20;
 
     /** Limits the mappings of one build. */
     private static final int RUNS_MAX = 512;
@@ -50,7 +48,7 @@ final class IndexFileBuilder implements AutoCloseable {
     private final Runnable checkpoint;
     private final long runBytesMax;
     private final List<IndexRun> runs = new ArrayList<>();
-    private final List<IndexFile> spilled = new ArrayList<>();
+    private final List<IndexContainer> spilled = new ArrayList<>();
     private @Nullable InvertedIndexBuilder current;
     private long heldBytes;
     private boolean lacksMemory;
@@ -76,6 +74,8 @@ final class IndexFileBuilder implements AutoCloseable {
     /** Adds the next rows by reading them. */
     void addRows(PartRows rows, int from, int to) throws IOException {
         requireSpace(0);
+        // An index that cannot be mapped is not worth its analysis.
+        MappingBudget.ofThisProcess().reserve(Purpose.INDEX_FILE);
         BuildMemory memory = this::reserve;
         PostingsKey.RowIndexer indexer = key.indexer(rows, memory);
         for (int row = from; row < to; row++) {
@@ -94,18 +94,14 @@ final class IndexFileBuilder implements AutoCloseable {
         runs.add(run);
     }
 
-    /** Writes the file, which the caller must close. At least one row must have been added. */
-    IndexFile finish() throws IOException {
+    /**
+     * Writes the index, which {@link SegmentIndexFiles#publish} makes ready. At least one row must
+     * have been added.
+     */
+    void finish() throws IOException {
         if (current != null) runs.add(new IndexRun(current.build(), null));
         current = null;
-        IndexFile file = write(runs, "");
-        try {
-            if (Files.size(files.path(key)) >= FSYNC_BYTES_MIN) DurableFiles.fsync(files.path(key));
-            return file;
-        } catch (IOException failure) {
-            file.close();
-            throw failure;
-        }
+        files.add(key, write(runs, files.container()));
     }
 
     private void spill() throws IOException {
@@ -114,19 +110,24 @@ final class IndexFileBuilder implements AutoCloseable {
         current = null;
         boolean mergesAll = runs.size() >= RUNS_MAX;
         List<IndexRun> replaced = runs.subList(mergesAll ? 0 : runs.size() - 1, runs.size());
-        IndexFile file = write(replaced, "-run");
+        var run = new IndexContainer(files.container().temporaryPath(), _ -> {});
+        IndexSection section;
+        try {
+            section = write(replaced, run);
+            run.map();
+        } finally {
+            IOUtils.deleteFilesIgnoringExceptions(run.path()); // The mapping keeps the content.
+        }
         if (mergesAll) closeSpilled();
-        spilled.add(file);
-        Files.delete(files.path(key, "-run")); // The mapping keeps the content.
+        spilled.add(run);
         replaced.clear();
-        runs.add(new IndexRun(file, null));
+        runs.add(new IndexRun(IndexFile.open(section).verified(), null));
         releaseMemory();
     }
 
-    private IndexFile write(List<IndexRun> sources, String qualifier) throws IOException {
+    private IndexSection write(List<IndexRun> sources, IndexContainer target) throws IOException {
         requireSpace(sources.stream().mapToLong(IndexRun::fileBytesMax).sum());
-        return IndexMerger.write(
-                sources, files.label(key), part -> files.path(key, qualifier + part), checkpoint);
+        return IndexMerger.write(sources, files.label(key), target, checkpoint);
     }
 
     /** The terms are on the disk twice until the file is complete. */
@@ -156,7 +157,7 @@ final class IndexFileBuilder implements AutoCloseable {
     }
 
     private void closeSpilled() {
-        spilled.forEach(IndexFile::close);
+        spilled.forEach(IndexContainer::close);
         spilled.clear();
     }
 

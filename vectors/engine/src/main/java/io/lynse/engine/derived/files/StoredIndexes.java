@@ -11,9 +11,6 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.engine.vector.hnsw.merge.TrackedMerge;
-import io.lynse.files.MappingBudget;
-import io.lynse.files.MappingUsage.Purpose;
-import io.lynse.files.Shortage;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.storage.dataset.ScrubRateLimiter;
@@ -25,14 +22,12 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.util.Accountable;
-import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +75,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
     private final Map<Object, SegmentIndexFiles> byCore = new ConcurrentHashMap<>();
     private final AtomicBoolean isBuildQueued = new AtomicBoolean();
     private final AtomicBoolean isRecentlyVerified = new AtomicBoolean();
-    private final AtomicBoolean hadCorruption = new AtomicBoolean();
+
     private final LongAdder analyzedRows = new LongAdder();
 
     /** Held by a background task, so that closing can wait for it. */
@@ -227,11 +222,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         LongConsumer progress =
                 bytes -> BuildCheckpoint.cancelIf(isStopped || !rateLimiter.acquire(bytes));
         try {
-            for (LargeSegment segment : published) {
-                for (PostingsKey<?> key : segment.files.keys()) {
-                    var _ = verified(segment.files, key, progress);
-                }
-            }
+            for (LargeSegment segment : published) segment.files.verify(progress);
         } catch (CancellationException stopped) {
             log.debug("verification of index files stopped");
         }
@@ -271,7 +262,9 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                     var files =
                             new SegmentIndexFiles(
                                     sidecars.path(),
-                                    ((SegmentReader) segment).getSegmentInfo().info);
+                                    ((SegmentReader) segment).getSegmentInfo().info,
+                                    resources.hasSpaceFor(),
+                                    () -> requestBuild(Duration.ZERO));
                     core.addClosedListener(
                             key -> {
                                 byCore.remove(key);
@@ -308,63 +301,31 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         if (isLoaded) return;
         try {
             for (LargeSegment segment : published) {
-                for (String name : namesToLoad) {
-                    if (segment.files.owns(name))
-                        withSegment(
-                                segment.files,
-                                _ -> load(segment.files, sidecars.path().resolve(name)));
-                }
+                withSegment(segment.files, _ -> load(segment.files));
             }
         } finally {
             finishLoading();
         }
     }
 
-    private void load(SegmentIndexFiles files, Path path) {
-        // The background build reports a declared index that stays unmapped, and retries.
-        if (!MappingBudget.ofThisProcess().tryReserve(Purpose.INDEX_FILE)) return;
+    private void load(SegmentIndexFiles files) {
         try {
             files.load(
-                    path,
+                    namesToLoad,
                     _ -> BuildCheckpoint.cancelIf(isStopped),
                     key -> wanted.restore(key, System.nanoTime()));
-        } catch (IOException | RuntimeException | InternalError unusable) {
-            if (isStopped || Shortage.anyIsCauseOf(unusable)) return;
-            IOUtils.deleteFilesIgnoringExceptions(path);
-            log.atInfo()
-                    .addKeyValue("path", path)
-                    .addKeyValue("reason", unusable.toString())
-                    .log("deleted an unusable index file");
+        } catch (IOException | CancellationException failure) {
+            // The background build retries, and reports a lasting failure.
+            log.atDebug()
+                    .addKeyValue("path", files.path())
+                    .setCause(failure)
+                    .log("failed to load an index file");
         }
     }
 
     private void finishLoading() {
         isLoaded = true;
         requestBuild(Duration.ZERO);
-    }
-
-    /** Returns a file if it is ready and still matches its checksum. */
-    private @Nullable IndexFile verified(
-            SegmentIndexFiles files, PostingsKey<?> key, LongConsumer progress) {
-        OpenIndex index = files.find(key);
-        if (index == null) return null;
-        try {
-            IndexFile.verify(files.path(key), progress);
-            return index.file();
-        } catch (IOException unusable) {
-            if (!Shortage.anyIsCauseOf(unusable)
-                    && publishedReader(files) != null
-                    && files.retire(key, index)) {
-                log.atWarn()
-                        .addKeyValue("path", files.path(key))
-                        .addKeyValue("reason", unusable.toString())
-                        .log("index file is unusable; building it again");
-                resources.onCorruption().run();
-                hadCorruption.set(true);
-                requestBuild(Duration.ZERO);
-            }
-            return null;
-        }
     }
 
     private List<MissingIndex> missing() {
@@ -388,8 +349,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
         deleteUnwanted();
         List<MissingIndex> missing = missing();
         if (missing.isEmpty()) {
-            // A query that was running at the time may have cached its result since.
-            if (hadCorruption.getAndSet(false)) resources.onCorruption().run();
+
             failures = 0;
             problem = null;
             return;
@@ -406,7 +366,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
             withSegment(files, reader -> build(reader, next.key, List.of(), checkpoint));
         }
         boolean isReplaced = publishedReader(files) == null;
-        if (isReplaced) files.delete(next.key);
+        if (isReplaced) files.deleteAll();
         boolean failed = !isReplaced && files.find(next.key) == null;
         // A long build that fails near its end must not occupy a core.
         Duration pause = Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - startNanos));
@@ -455,11 +415,11 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                                 : resources.hasSpareSpaceFor(),
                         checkpoint,
                         IndexFileBuilder.RUN_BYTES_MAX)) {
-            MappingBudget.ofThisProcess().reserve(Purpose.INDEX_FILE);
+
             int row = 0;
             for (LeafReader source : sources) {
                 // Otherwise corrupt postings would get a valid checksum.
-                IndexFile file = verified(filesOf(source), key, _ -> checkpoint.run());
+                IndexFile file = filesOf(source).verified(key, _ -> checkpoint.run());
                 if (file == null) {
                     analyze(segment, row, row + source.numDocs(), builder);
                 } else {
@@ -468,14 +428,15 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                 row += source.numDocs();
             }
             analyze(segment, row, segment.maxDoc(), builder);
-            files.add(key, builder.finish());
+            builder.finish();
+            files.publish();
         } catch (CancellationException cancelled) {
-            log.atDebug().addKeyValue("path", files.path(key)).log("index build cancelled");
+            log.atDebug().addKeyValue("path", files.path()).log("index build cancelled");
         } catch (IOException | RuntimeException | InternalError failure) {
             // A failed read of a mapped file is an InternalError.
             if (problem == null)
                 log.atWarn()
-                        .addKeyValue("path", files.path(key))
+                        .addKeyValue("path", files.path())
                         .setCause(failure)
                         .log("failed to build an index file; queries scan its segment");
             problem =

@@ -30,8 +30,8 @@ public final class FieldIndex implements Accountable {
 
     private final InvertedIndex postings;
     private final TermRanges dottedNames;
-    private final Map<TermType, Integer> starts = new EnumMap<>(TermType.class);
-    private final Map<TermType, Integer> ends = new EnumMap<>(TermType.class);
+    private final Map<TermType, Integer> starts;
+    private final Map<TermType, Integer> ends;
     private final boolean hasWholeDoubles;
 
     // The terms before this one describe whole values. The others describe array elements.
@@ -39,13 +39,30 @@ public final class FieldIndex implements Accountable {
 
     FieldIndex(InvertedIndex postings) {
         this.postings = postings;
+        InvertedIndex verified = postings.verified();
+        starts = new EnumMap<>(TermType.class);
+        ends = new EnumMap<>(TermType.class);
         for (TermType type : TermType.values()) {
-            starts.put(type, postings.search(term(type, null), 1, /* skipEqual= */ false));
-            ends.put(type, postings.search(term(type, null), 1, /* skipEqual= */ true));
+            starts.put(type, verified.search(term(type, null), 1, /* skipEqual= */ false));
+            ends.put(type, verified.search(term(type, null), 1, /* skipEqual= */ true));
         }
-        hasWholeDoubles = postings.find(WHOLE_DOUBLE) != TermDictionary.ABSENT;
-        dottedNames = find(DOTTED_NAME);
+        hasWholeDoubles = verified.find(WHOLE_DOUBLE) != TermDictionary.ABSENT;
+        dottedNames = find(verified, DOTTED_NAME);
         firstElementTerm = start(TermType.BOOLEAN_ELEMENT);
+    }
+
+    private FieldIndex(FieldIndex shared, InvertedIndex postings) {
+        this.postings = postings;
+        starts = shared.starts;
+        ends = shared.ends;
+        hasWholeDoubles = shared.hasWholeDoubles;
+        dottedNames = shared.dottedNames;
+        firstElementTerm = shared.firstElementTerm;
+    }
+
+    /** See {@link InvertedIndex#verified}. */
+    public FieldIndex verified() {
+        return new FieldIndex(this, postings.verified());
     }
 
     /** Adds the terms of a row's value. */
@@ -85,10 +102,10 @@ public final class FieldIndex implements Accountable {
 
     /** Returns the term of a value, if the index has it. */
     public TermRanges equalTo(TermType type, Object value) {
-        return find(term(type, value));
+        return find(postings, term(type, value));
     }
 
-    private TermRanges find(BytesRef bytes) {
+    private static TermRanges find(InvertedIndex postings, BytesRef bytes) {
         int term = postings.find(bytes);
         return term == TermDictionary.ABSENT ? TermRanges.NONE : TermRanges.of(term, term + 1);
     }

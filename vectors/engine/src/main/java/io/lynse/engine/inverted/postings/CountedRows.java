@@ -108,7 +108,7 @@ public final class CountedRows {
         return (term, work) -> count(index, term, work);
     }
 
-    private int count(InvertedIndex index, int term, IntConsumer work) {
+    int count(InvertedIndex index, int term, IntConsumer work) {
         long start = index.start(term);
         long end = index.end(term);
         int all = (int) (end - start);

@@ -1,5 +1,8 @@
 package io.lynse.engine.inverted.postings;
 
+import io.lynse.engine.derived.container.IndexContainer;
+import io.lynse.engine.derived.container.IndexSection;
+
 import org.apache.lucene.store.IndexOutput;
 import org.apache.lucene.store.InputStreamDataInput;
 import org.apache.lucene.store.OutputStreamIndexOutput;
@@ -12,10 +15,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.Function;
 
 /**
  * Writes an {@link IndexFile} by a k-way merge of indexes. Its memory does not depend on the number
@@ -74,37 +75,31 @@ public final class IndexMerger {
     }
 
     /**
-     * Replaces a file, and maps it. After a failure, no file remains.
+     * Appends the merged index to a container.
      *
      * @param runs at least one run, in row order
-     * @param paths gives the path of the file for an empty string, and of a temporary file
-     *     otherwise
      * @param checkpoint is called often, and may block or throw
      */
-    public static IndexFile write(
-            List<IndexRun> runs,
-            List<String> label,
-            Function<String, Path> paths,
-            Runnable checkpoint)
+    public static IndexSection write(
+            List<IndexRun> runs, List<String> label, IndexContainer container, Runnable checkpoint)
             throws IOException {
-        Path file = paths.apply("");
-        Path terms = paths.apply("-terms");
-        Path table = paths.apply("-table");
+        return container.append(
+                label,
+                out ->
+                        new IndexMerger(runs, checkpoint)
+                                .write(out, container.temporaryPath(), container.temporaryPath()));
+    }
+
+    private void write(IndexOutput out, Path terms, Path table) throws IOException {
         try {
-            try (IndexOutput out = create(file)) {
-                IndexFile.Trailer trailer;
-                try (IndexOutput termsOut = create(terms);
-                        IndexOutput tableOut = create(table)) {
-                    trailer = new IndexMerger(runs, checkpoint).merge(out, termsOut, tableOut);
-                }
-                append(terms, out);
-                append(table, out);
-                trailer.write(label, out);
+            IndexFile.Trailer trailer;
+            try (IndexOutput termsOut = create(terms);
+                    IndexOutput tableOut = create(table)) {
+                trailer = merge(out, termsOut, tableOut);
             }
-            return IndexFile.map(file);
-        } catch (IOException | RuntimeException | Error failure) {
-            IOUtils.deleteFilesIgnoringExceptions(file);
-            throw failure;
+            append(terms, out);
+            append(table, out);
+            trailer.write(out);
         } finally {
             IOUtils.deleteFilesIgnoringExceptions(terms, table);
         }
@@ -156,10 +151,8 @@ public final class IndexMerger {
         }
     }
 
-    /** An earlier file may still be mapped, so it is deleted instead of overwritten. */
     private static IndexOutput create(Path path) throws IOException {
-        Files.deleteIfExists(path);
-        OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW);
+        OutputStream out = Files.newOutputStream(path);
         return new OutputStreamIndexOutput(path.toString(), path.toString(), out, BUFFER_BYTES);
     }
 

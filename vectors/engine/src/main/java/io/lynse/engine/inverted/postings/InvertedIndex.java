@@ -41,6 +41,15 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
         this.stride = stride;
     }
 
+    /**
+     * Returns a reader for one request and thread, which verifies each block of a file that it
+     * reads. A read that selects, counts or orders rows must use it. Scoring does not, because its
+     * random reads would each cost a block, and it only ranks rows that are already selected.
+     */
+    public InvertedIndex verified() {
+        return this;
+    }
+
     /** Returns the position of a term's first posting. {@link #termCount} gives the end of all. */
     public abstract long start(int term);
 
@@ -88,9 +97,11 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     }
 
     /** Returns the counts of the live rows. The index must cover a whole segment. */
-    final synchronized TermCounter liveCounts(FixedBitSet live) {
-        liveCounts = liveCounts == null ? new LiveCounts(this, live) : liveCounts.next(live);
-        return liveCounts;
+    LiveCounts liveCounts(FixedBitSet live) {
+        synchronized (this) {
+            liveCounts = liveCounts == null ? new LiveCounts(size, live) : liveCounts.next(live);
+            return liveCounts;
+        }
     }
 
     public final int row(long position) {
@@ -113,7 +124,7 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
      *
      * @param prefixBytes how many bytes of each term to compare
      */
-    public final int search(BytesRef target, int prefixBytes, boolean skipEqual) {
+    public int search(BytesRef target, int prefixBytes, boolean skipEqual) {
         var buffer = new BytesRefBuilder();
         int low = 0;
         int high = termCount;
@@ -138,7 +149,7 @@ public abstract sealed class InvertedIndex implements Accountable permits HeapIn
     }
 
     /** Returns the term of a posting. */
-    public final int termAt(long position) {
+    public int termAt(long position) {
         int low = 0;
         int high = termCount - 1;
         while (low < high) {

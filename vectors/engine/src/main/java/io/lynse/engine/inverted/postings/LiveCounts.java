@@ -16,15 +16,15 @@ import java.util.function.IntConsumer;
  * queries: a query on an old view logs the reverse changes. A full log is discarded with its
  * counts.
  */
-final class LiveCounts implements TermCounter {
+final class LiveCounts {
     /** Shorter posting lists are read for each query, which bounds the number of stored counts. */
     private static final int STORED_POSTINGS_MIN = 512;
 
     private record Count(int rows, int logPosition) {}
 
-    private final InvertedIndex index;
+    private final int size;
     private final FixedBitSet live;
-    private final TermCounter recount;
+    private final CountedRows recount;
     private final Map<Integer, Count> counts;
 
     /** Holds a row that became live as its number, and any other row as its complement. */
@@ -32,27 +32,23 @@ final class LiveCounts implements TermCounter {
 
     private final int logPosition;
 
-    LiveCounts(InvertedIndex index, FixedBitSet live) {
+    LiveCounts(int size, FixedBitSet live) {
         this(
-                index,
+                size,
                 live,
                 new ConcurrentHashMap<>(),
-                new int[index.size() / CountedRows.POSTINGS_PER_PROBE],
+                new int[size / CountedRows.POSTINGS_PER_PROBE],
                 0);
     }
 
     private LiveCounts(
-            InvertedIndex index,
-            FixedBitSet live,
-            Map<Integer, Count> counts,
-            int[] log,
-            int logPosition) {
-        this.index = index;
+            int size, FixedBitSet live, Map<Integer, Count> counts, int[] log, int logPosition) {
+        this.size = size;
         this.live = live;
         this.counts = counts;
         this.log = log;
         this.logPosition = logPosition;
-        recount = new CountedRows(index.size(), live).counter(index);
+        recount = new CountedRows(size, live);
     }
 
     /** Returns the counts for another set. This must be the latest instance of its index. */
@@ -60,23 +56,23 @@ final class LiveCounts implements TermCounter {
     LiveCounts next(FixedBitSet nextLive) {
         if (nextLive == live) return this;
         int[] changed = CountedRows.difference(live, nextLive, log.length - logPosition);
-        if (changed == null) return new LiveCounts(index, nextLive);
+        if (changed == null) return new LiveCounts(size, nextLive);
         int position = logPosition;
         for (int row : changed) log[position++] = nextLive.get(row) ? row : ~row;
-        return new LiveCounts(index, nextLive, counts, log, position);
+        return new LiveCounts(size, nextLive, counts, log, position);
     }
 
-    @Override
-    public int count(int term, IntConsumer work) {
+    /** See {@link TermCounter#count}. Each request passes its own reader of the index. */
+    int count(InvertedIndex index, int term, IntConsumer work) {
         int postings = index.count(term);
         if (postings < STORED_POSTINGS_MIN || postings == index.size())
-            return recount.count(term, work);
+            return recount.count(index, term, work);
         Count known = counts.get(term);
         if (known != null && known.logPosition == logPosition) return known.rows;
         int rows =
                 known != null && correctionCost(known) < postings
-                        ? correct(term, known, work)
-                        : recount.count(term, work);
+                        ? correct(index, term, known, work)
+                        : recount.count(index, term, work);
         counts.put(term, new Count(rows, logPosition));
         return rows;
     }
@@ -85,15 +81,15 @@ final class LiveCounts implements TermCounter {
         return Math.abs(logPosition - known.logPosition) * CountedRows.POSTINGS_PER_PROBE;
     }
 
-    private int correct(int term, Count known, IntConsumer work) {
+    private int correct(InvertedIndex index, int term, Count known, IntConsumer work) {
         work.accept(correctionCost(known));
         return known.logPosition < logPosition
-                ? known.rows + netChange(term, known.logPosition, logPosition)
-                : known.rows - netChange(term, logPosition, known.logPosition);
+                ? known.rows + netChange(index, term, known.logPosition, logPosition)
+                : known.rows - netChange(index, term, logPosition, known.logPosition);
     }
 
     /** Returns the number of rows that a term gains within a range of the log. */
-    private int netChange(int term, int from, int to) {
+    private int netChange(InvertedIndex index, int term, int from, int to) {
         long start = index.start(term);
         long end = index.end(term);
         long position = start;

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.IntConsumer;
 
-/** Counts the live rows that pass a filter, for the terms of one index. Thread-safe. */
+/**
+ * Counts the live rows that pass a filter, for the terms of one index. Thread-safe if the index is.
+ */
 public interface TermCounter {
     /**
      * Returns the exact number of rows with a term.
@@ -25,7 +27,10 @@ public interface TermCounter {
     static TermCounter of(InvertedIndex index, ViewPart part, @Nullable FixedBitSet selected) {
         if (selected == null
                 && part instanceof SegmentView
-                && part.liveRows() instanceof FixedBitSet live) return index.liveCounts(live);
+                && part.liveRows() instanceof FixedBitSet live) {
+            LiveCounts counts = index.liveCounts(live);
+            return (term, work) -> counts.count(index, term, work);
+        }
         return new CountedRows(part, selected).counter(index);
     }
 }

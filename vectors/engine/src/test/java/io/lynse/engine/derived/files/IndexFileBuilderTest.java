@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 class IndexFileBuilderTest {
@@ -58,7 +59,7 @@ class IndexFileBuilderTest {
 
                 assertThat(build(directory, segment, runBytes))
                         .isEqualTo(build(directory, segment, Long.MAX_VALUE));
-                assertThat(directory).isDirectoryNotContaining("glob:**-{run,terms,table}.index");
+                assertThat(directory).isDirectoryNotContaining("glob:**.tmp-*");
             }
         }
     }
@@ -91,13 +92,19 @@ class IndexFileBuilderTest {
         var key = new TextIndexKey(List.of(), Language.NONE);
         var files =
                 new SegmentIndexFiles(
-                        directory, ((SegmentReader) segment.reader()).getSegmentInfo().info);
+                        directory,
+                        ((SegmentReader) segment.reader()).getSegmentInfo().info,
+                        _ -> true,
+                        () -> {});
         try (var builder = new IndexFileBuilder(key, files, _ -> true, () -> {}, runBytes)) {
             builder.addRows(segment.rows(), 0, ROWS);
-            try (IndexFile file = builder.finish()) {
-                assertThat(file.count(file.find(new BytesRef("all")))).isEqualTo(ROWS);
-            }
+            builder.finish();
+            files.publish();
+            IndexFile file = Objects.requireNonNull(files.find(key)).file();
+            assertThat(file.count(file.find(new BytesRef("all")))).isEqualTo(ROWS);
+        } finally {
+            files.close();
         }
-        return Files.readAllBytes(files.path(key));
+        return Files.readAllBytes(files.path());
     }
 }

@@ -10,16 +10,18 @@ import io.lynse.engine.EngineResources;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.IndexMemory;
 import io.lynse.engine.IndexedWorkload;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.crash.ChildJvm;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.inverted.field.FieldIndexKey;
 import io.lynse.engine.inverted.field.FieldPath;
-import io.lynse.engine.inverted.postings.IndexFile;
+import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.read.StampIndex;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.Checksums;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.Fields;
 import io.lynse.model.filter.Condition;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -52,18 +55,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /** Tests the lifetime of index files. {@code -Dlynse.seed=N} selects the workload. */
 class IndexFilesIT {
 
     private static final long SEED = Long.getLong("lynse.seed", 1);
     private static final int INDEXES = KEYS.size() + 1;
+    private static final int HEADER_BYTES = 64;
+    private static final int BLOCK_BYTES = 512;
 
     private enum Fault {
         MISSING,
@@ -126,7 +131,13 @@ class IndexFilesIT {
             killDuringAFlush();
             List<Path> files = indexFiles();
             Collections.shuffle(files, random);
-            for (Fault fault : Fault.values()) inject(fault, files.removeLast(), files.getFirst());
+            List<Fault> faults = Arrays.asList(Fault.values());
+            Collections.shuffle(faults, random);
+            for (Fault fault : faults) {
+                if (files.isEmpty()) break;
+                inject(fault, files.getLast(), files.getFirst());
+                files.removeLast();
+            }
 
             test = new TestEngine(settings, resources);
             indexes().declare(KEYS);
@@ -164,7 +175,8 @@ class IndexFilesIT {
 
         assertThat(indexedAnswers(SEED)).isEqualTo(expected);
         assertThat(indexes().analyzedRows()).isZero();
-        assertThat(indexFiles()).hasSize(INDEXES);
+        assertThat(storedLabels()).hasSize(INDEXES);
+        assertThat(indexFiles()).hasSize(1);
     }
 
     @Test
@@ -173,12 +185,12 @@ class IndexFilesIT {
 
         count("n = 1");
         await().until(indexes()::isComplete);
-        assertThat(indexFiles()).as("the sparse index").hasSize(1);
+        assertThat(storedLabels()).as("the sparse index").hasSize(1);
 
         count("n = 2");
         await().until(indexes()::isComplete);
         count("n = 3");
-        assertThat(indexFiles()).hasSize(2);
+        assertThat(storedLabels()).hasSize(2);
         assertThat(resources.segmentIndexes.scannedRows()).isEqualTo(2L * BATCH_ROWS);
     }
 
@@ -196,14 +208,15 @@ class IndexFilesIT {
     }
 
     @Test
-    void removingADeclarationDeletesItsFiles() throws IOException {
+    void removingADeclarationDeletesItsIndexes() throws IOException {
         indexes().declare(KEYS);
         writeSegments(1);
-        assertThat(indexFiles()).hasSize(INDEXES);
+        assertThat(storedLabels()).hasSize(INDEXES);
+        assertThat(indexFiles()).hasSize(1);
 
         indexes().declare(Set.of());
 
-        await().until(() -> indexFiles().size() == 1);
+        await().until(() -> storedLabels().size() == 1);
     }
 
     @ParameterizedTest
@@ -220,12 +233,93 @@ class IndexFilesIT {
         assertThat(indexes().analyzedRows()).isEqualTo(2L * BATCH_ROWS * INDEXES);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aRestartRebuildsAnUnusableFile(Fault fault) throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(2);
+        Map<String, Object> expected = answers(SEED);
+        test.close();
+        inject(fault, indexFiles().getLast(), indexFiles().getFirst());
+
+        test = new TestEngine(settings, resources);
+        indexes().declare(KEYS);
+
+        assertThat(indexedAnswers(SEED)).isEqualTo(expected);
+        assertThat(indexes().analyzedRows()).isBetween(1L, (long) BATCH_ROWS * INDEXES);
+    }
+
+    @Test
+    void declaringIndexesOneByOneAnalyzesEachOnceAndKeepsOneFile() throws IOException {
+        writeSegments(1);
+        var declared = new HashSet<PostingsKey<?>>();
+        for (PostingsKey<?> key : KEYS) {
+            declared.add(key);
+            indexes().declare(Set.copyOf(declared));
+            awaitComplete();
+        }
+
+        assertThat(indexes().analyzedRows()).isEqualTo((long) BATCH_ROWS * INDEXES);
+        assertThat(indexFiles()).hasSize(1);
+    }
+
+    /** Each block has been read intact before, so an earlier verification must not count. */
+    @Test
+    void noCorruptBlockChangesTheSelectedRows() throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(1);
+        test.setDeleted(id, Ids.range(10, 20), true);
+        Map<String, Object> expected = IndexedWorkload.selections(test.engine(), id, SEED);
+        Path file = indexFiles().getFirst();
+        long fileBytes = Files.size(file);
+        int repairs = 0;
+        int step = 9 * BLOCK_BYTES;
+        for (long offset = random.nextInt(step);
+                offset + BLOCK_BYTES <= fileBytes;
+                offset += step) {
+            byte[] intact = Files.readAllBytes(file);
+            long analyzed = indexes().analyzedRows();
+            zero(file, offset, BLOCK_BYTES);
+            resources.filters.clear();
+
+            assertThat(IndexedWorkload.selections(test.engine(), id, SEED))
+                    .as("offset %d", offset)
+                    .isEqualTo(expected);
+
+            awaitComplete();
+            if (indexes().analyzedRows() == analyzed) {
+                Files.write(file, intact, StandardOpenOption.WRITE);
+            } else {
+                repairs++;
+            }
+        }
+        assertThat(repairs).isPositive();
+    }
+
+    @Test
+    void theFilesOfRelease060AreAdoptedUnlessTheyAreCorrupt() throws IOException {
+        indexes().declare(KEYS);
+        writeSegments(1);
+        Map<String, Object> expected = answers(SEED);
+        test.close();
+        StoredFiles.splitIntoLegacyFiles(indexFiles().getFirst());
+        assertThat(indexFiles()).hasSize(INDEXES);
+        inject(Fault.FLIPPED_BIT, indexFiles().getFirst(), directory);
+
+        test = new TestEngine(settings, resources);
+        indexes().declare(KEYS);
+
+        assertThat(indexedAnswers(SEED)).isEqualTo(expected);
+        assertThat(indexes().analyzedRows()).isEqualTo(BATCH_ROWS);
+        assertThat(indexFiles()).hasSize(1);
+    }
+
     @Test
     void aMergeDoesNotCopyCorruptPostings() throws IOException {
         indexes().declare(KEYS);
         writeSegments(5);
         Map<String, Object> expected = answers(SEED);
-        for (Path file : indexFiles()) Files.write(file, new byte[400], StandardOpenOption.WRITE);
+        for (Path file : indexFiles()) zero(file, HEADER_BYTES, 400);
 
         test.setIndex(id, "HNSW-L2", 4, 8);
         test.engine().indexes().built(id).join();
@@ -264,7 +358,7 @@ class IndexFilesIT {
         count("n = 2");
 
         await().until(() -> test.engine().indexes().report(id).text().equals("exact"));
-        assertThat(indexFiles()).as("the sparse index and the declared one").hasSize(2);
+        assertThat(storedLabels()).as("the sparse index and the declared one").hasSize(2);
     }
 
     /** An earlier release shows the files to Lucene, as this writer does. */
@@ -372,7 +466,7 @@ class IndexFilesIT {
 
     private void inject(Fault fault, Path file, Path other) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        if (bytes.length < Long.BYTES) return; // The kill has already truncated it.
+        if (bytes.length < HEADER_BYTES) return; // The kill has already truncated it.
         switch (fault) {
             case MISSING -> Files.delete(file);
             case TRUNCATED -> Files.write(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
@@ -382,12 +476,11 @@ class IndexFilesIT {
                 Files.write(file, bytes);
             }
             case OTHER_VERSION -> {
-                Arrays.fill(bytes, 0, bytes.length / 4, (byte) 0);
-                ByteBuffer content = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-                content.putInt(bytes.length - Long.BYTES, IndexFile.VERSION + 1);
-                var checksum = new CRC32();
-                checksum.update(bytes, 0, bytes.length - Integer.BYTES);
-                content.putInt(bytes.length - Integer.BYTES, (int) checksum.getValue());
+                bytes[7]++;
+                int end = HEADER_BYTES - Integer.BYTES;
+                ByteBuffer.wrap(bytes)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putInt(end, Checksums.crc32c(bytes, 0, end));
                 Files.write(file, bytes);
             }
         }
@@ -401,5 +494,20 @@ class IndexFilesIT {
 
     private static boolean isIndexFile(Path file) {
         return file.toString().endsWith(SidecarDirectory.INDEX_SUFFIX);
+    }
+
+    private void awaitComplete() {
+        await().pollInterval(Duration.ofMillis(1)).until(indexes()::isComplete);
+    }
+
+    private List<List<String>> storedLabels() throws IOException {
+        return StoredFiles.indexLabels(settings.directory().resolve("collections/" + id));
+    }
+
+    private static void zero(Path path, long offset, int length) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(offset);
+            file.write(new byte[length]);
+        }
     }
 }
