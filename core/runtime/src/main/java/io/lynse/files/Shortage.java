@@ -2,8 +2,6 @@ package io.lynse.files;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.file.NoSuchFileException;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -39,9 +37,6 @@ public enum Shortage {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = String.valueOf(cause.getMessage());
             if (messages.stream().anyMatch(message::contains)) return true;
-            // If Lucene cannot create its lock file, it reports the file as missing.
-            if (cause instanceof NoSuchFileException
-                    && Arrays.stream(cause.getSuppressed()).anyMatch(this::isCauseOf)) return true;
         }
         return false;
     }

@@ -167,9 +167,9 @@ class CorruptNodeIT {
         }
     }
 
-    /** Covers vectors, field values, terms, segment info and the commit file. */
+    /** Covers the rows, their table of contents, the segment info and the commit file. */
     @ParameterizedTest
-    @ValueSource(strings = {".vec", ".dvd", ".tim", ".si", "segments_"})
+    @ValueSource(strings = {".cfs", ".cfe", ".si", "segments_"})
     void reportsCorruptCollectionAndServesTheOthers(String kind) throws IOException {
         Path directory = copyOf(STANDALONE);
         Path corrupt = files(directory.resolve(BAD_DIRECTORY), kind).getFirst();

@@ -45,17 +45,18 @@ class MappingLimitIT {
             restoreLimit();
             budget.capLimit((budget.usage().used() + room) * 5 / 4);
             var ids = new ArrayList<CollectionId>();
-            for (int i = 0; i < 30; i++)
+            for (int i = 0; i < 400; i++)
                 ids.add(
                         test.create(
                                 "c" + i,
                                 1,
                                 i % 2 == 0 ? ElementType.FLOAT32 : ElementType.FLOAT16));
-            for (int row = 0; row < 4; row++) {
-                for (CollectionId id : ids) test.add(id, Ids.range(row, 1), new float[] {row + 1});
+            for (int row = 0; row < 4; row += 2) {
+                for (CollectionId id : ids)
+                    test.add(id, Ids.range(row, 2), new float[] {row + 1}, new float[] {row + 2});
                 test.engine().flush();
             }
-            // The other mappings of the JVM vary. All segments would need over 800.
+            // The other mappings of the JVM vary. All segments would need 800.
             assertThat(mappedFiles().size()).isLessThan(3 * room);
             test.reopen();
 

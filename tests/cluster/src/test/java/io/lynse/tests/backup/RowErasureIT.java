@@ -225,7 +225,7 @@ class RowErasureIT {
         var backups = new BackupClient(api);
         backups.run("create", Map.of("name", "upload"));
         backups.run("delete", Map.of("name", "upload"));
-        assertThat(traces(SECRET).toString()).contains(".wal", ".dvd", "/files/");
+        assertThat(traces(SECRET).toString()).contains(".wal", ".cfs", "/files/");
     }
 
     /** Row 0 is compacted, row 1 is only deleted, and row 2 is overwritten. */
@@ -242,7 +242,7 @@ class RowErasureIT {
     private void assertErased(Api api) {
         sweepUntilComplete(api);
         assertThat(traces(SECRET)).isEmpty();
-        assertThat(traces(KEPT).toString()).contains(".dvd", "/files/");
+        assertThat(traces(KEPT).toString()).containsPattern("\\.(dvd|cfs)").contains("/files/");
     }
 
     private static void sweepUntilComplete(Api api) {

@@ -232,7 +232,7 @@ class StandaloneBackupIT {
         Path object =
                 new BucketReader(new DirectoryObjectStore(store()))
                         .backup(cluster, name).orElseThrow().manifests().getFirst().files().stream()
-                                .filter(each -> each.file().path().endsWith(".dvd"))
+                                .filter(each -> each.file().path().endsWith(".cfs"))
                                 .map(each -> store().resolve(each.key()))
                                 .findFirst()
                                 .orElseThrow();

@@ -6,6 +6,8 @@ import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
+import org.apache.lucene.store.ReadOnceHint;
+import org.apache.lucene.util.IOUtils;
 
 import java.io.IOException;
 
@@ -15,6 +17,8 @@ import java.io.IOException;
  * a huge allocation.
  */
 final class CheckedDirectory extends FilterDirectory {
+
+    static final String COMPOUND_SUFFIX = ".cfs";
 
     CheckedDirectory(Directory in) {
         super(in);
@@ -26,5 +30,22 @@ final class CheckedDirectory extends FilterDirectory {
             CodecUtil.checksumEntireFile(file);
         }
         return super.openChecksumInput(name);
+    }
+
+    /**
+     * A compound file is small, and contains metadata files. A single pass verifies the file
+     * itself.
+     */
+    @Override
+    public IndexInput openInput(String name, IOContext context) throws IOException {
+        IndexInput file = super.openInput(name, context);
+        try {
+            if (name.endsWith(COMPOUND_SUFFIX) && !context.hints().contains(ReadOnceHint.INSTANCE))
+                CodecUtil.checksumEntireFile(file);
+            return file;
+        } catch (IOException | RuntimeException | InternalError failure) {
+            IOUtils.closeWhileHandlingException(file);
+            throw failure;
+        }
     }
 }

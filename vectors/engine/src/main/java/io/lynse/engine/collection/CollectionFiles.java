@@ -6,6 +6,7 @@ import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.RandomAccessReader;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
+import io.lynse.engine.vector.hnsw.merge.CompoundMergeDirectory;
 import io.lynse.engine.vector.hnsw.merge.GraphMerges;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.files.DurableFiles;
@@ -97,7 +98,7 @@ final class CollectionFiles implements AutoCloseable {
         var mapped = new LargeWriteDirectory(path);
         var sidecars = new SidecarDirectory(mapped, scheduler.indexFiles().hasSpaceFor());
         var indexes = new StoredIndexes(sidecars, scheduler.indexFiles());
-        var directory = new CheckedDirectory(indexes);
+        var directory = new CheckedDirectory(new CompoundMergeDirectory(indexes));
         try {
             mapped.setReadAdvice(
                     (_, context) -> Optional.of(RandomAccessReader.readAdvice(context)));
@@ -340,8 +341,7 @@ final class CollectionFiles implements AutoCloseable {
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);
         config.setRAMBufferSizeMB(BUFFER_MIB);
-        // Building a compound file would copy most of the data again.
-        config.setUseCompoundFile(false);
+
         merges.configure(config, indexes::prepareMerged);
         config.setMaxFullFlushMergeWaitMillis(0);
         config.setCheckPendingFlushUpdate(false);

@@ -3,12 +3,17 @@ package io.lynse.engine.collection;
 import io.lynse.files.MappingBudget;
 import io.lynse.files.MappingUsage.Purpose;
 
+import org.apache.lucene.store.FSDirectory;
+import org.apache.lucene.store.FSLockFactory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
+import org.apache.lucene.store.Lock;
+import org.apache.lucene.store.LockFactory;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.OutputStreamIndexOutput;
 import org.apache.lucene.store.ReadOnceHint;
+import org.apache.lucene.store.SingleInstanceLockFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +40,7 @@ final class LargeWriteDirectory extends MMapDirectory {
     private static final Pattern UPDATE_PREFIX = Pattern.compile("_[0-9a-z]+_[0-9a-z]+_");
 
     LargeWriteDirectory(Path path) throws IOException {
-        super(path);
+        super(path, new InProcessLocks());
         setGroupingFunction(LargeWriteDirectory::groupByGeneration);
     }
 
@@ -45,8 +50,9 @@ final class LargeWriteDirectory extends MMapDirectory {
      * mapped.
      */
     private static Optional<String> groupByGeneration(String name) {
-        // Each scrub maps the vectors of a graph again, and a group would retain these mappings.
-        if (name.endsWith(VECTORS_SUFFIX)) return Optional.empty();
+        // Each scrub maps these files again, and a group would retain the mappings.
+        if (name.endsWith(VECTORS_SUFFIX) || name.endsWith(CheckedDirectory.COMPOUND_SUFFIX))
+            return Optional.empty();
         Matcher update = UPDATE_PREFIX.matcher(name);
         return update.lookingAt() ? Optional.of(update.group()) : GROUP_BY_SEGMENT.apply(name);
     }
@@ -74,5 +80,16 @@ final class LargeWriteDirectory extends MMapDirectory {
                 Files.newOutputStream(
                         file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                 BUFFER_BYTES);
+    }
+
+    /** Needs no file or descriptor. The lock of the data directory excludes other processes. */
+    private static final class InProcessLocks extends FSLockFactory {
+
+        private static final LockFactory LOCKS = new SingleInstanceLockFactory();
+
+        @Override
+        protected Lock obtainFSLock(FSDirectory directory, String name) throws IOException {
+            return LOCKS.obtainLock(directory, directory.getDirectory().resolve(name).toString());
+        }
     }
 }

@@ -3,10 +3,12 @@ package io.lynse.engine.collection;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.MemtableFlush;
+import io.lynse.engine.memtable.MemtableState;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.SegmentSet;
+import io.lynse.engine.vector.hnsw.merge.SmallSegments;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.change.VectorChanges;
 import io.lynse.model.row.ElementType;
@@ -30,6 +32,9 @@ final class SegmentWriter {
     private final FlushThresholds thresholds;
     private @Nullable RowDocument document; // Reused for every row.
 
+    /** The estimated size of the rows written since the last {@link #open}. */
+    private long bufferedBytes;
+
     SegmentWriter(CollectionFiles files, FlushThresholds thresholds) {
         this.files = files;
         this.thresholds = thresholds;
@@ -39,11 +44,22 @@ final class SegmentWriter {
     void writeFrozen(RowTable rows) throws IOException {
         Layer frozen = rows.layers().frozen();
         if (frozen == null) throw new IllegalStateException("there is no frozen memtable");
-        MemtableFlush.writeTo(files.writer(), frozen.rows(), document(rows));
+        write(frozen.rows(), rows);
+    }
+
+    private void write(MemtableState memtable, RowTable rows) throws IOException {
+        bufferedBytes +=
+                memtable.heapBytes()
+                        + (long) memtable.vectors()
+                                * rows.dimension()
+                                * memtable.elements().bytes();
+        files.writer().getConfig().setUseCompoundFile(SmallSegments.isSmall(bufferedBytes));
+        MemtableFlush.writeTo(files.writer(), memtable, document(rows));
     }
 
     /** Opens the segments written so far. The caller must release them. */
     SegmentSet open(RowTable rows) throws IOException {
+        bufferedBytes = 0;
         return rows.segments().refreshed(files.writer(), rows.dimension());
     }
 
@@ -104,7 +120,7 @@ final class SegmentWriter {
     }
 
     private RowTable.Sink sink(RowTable rows) {
-        return part -> MemtableFlush.writeTo(files.writer(), part, document(rows));
+        return part -> write(part, rows);
     }
 
     /** Reopens the segments. Requires the lock, and all rows must be flushed. */

@@ -30,14 +30,16 @@ import java.util.List;
 /** Verifies a collection of two segments after it was opened without a verification. */
 class DeferredVerificationIT {
 
-    private static final int ROWS = 100;
+    /** The segments are too large for compound files, and one step verifies a vector file. */
+    private static final int ROWS = 1_000;
+
     private static final int DIMENSION = 256;
     private static final long VECTOR_BYTES = ROWS * DIMENSION * Float.BYTES;
     private static final Lsn LAST = new Lsn(3);
 
     @TempDir Path directory;
     private final FlushScheduler flushes =
-            new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE);
+            new FlushScheduler(FlushThresholds.DEFAULT, 16 << 20, 1, FlushObserver.NONE);
     private final IndexScheduler indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
 
     @BeforeEach

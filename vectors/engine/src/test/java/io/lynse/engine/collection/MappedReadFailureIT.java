@@ -93,7 +93,7 @@ class MappedReadFailureIT {
 
     private List<Path> vectorFiles() throws IOException {
         try (var files = Files.list(directory)) {
-            List<Path> found = files.filter(file -> file.toString().endsWith(".vec")).toList();
+            List<Path> found = files.filter(file -> file.toString().endsWith(".cfs")).toList();
             assertThat(found).isNotEmpty();
             return found;
         }

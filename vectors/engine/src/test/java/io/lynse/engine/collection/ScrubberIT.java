@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.EngineSettings;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.row.Ids;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** The scrubber detects corruption in an open collection without any client read. */
@@ -63,15 +62,13 @@ class ScrubberIT {
      * @param fixChecksum whether to rewrite the file checksum to match the changed content
      */
     private void corruptVectorFile(boolean fixChecksum) throws IOException {
-        Path vectors;
-        try (Stream<Path> all = Files.walk(directory.resolve("collections"))) {
-            vectors = all.filter(file -> file.toString().endsWith(".vec")).findAny().orElseThrow();
-        }
+        var vectors = StoredFiles.compoundVectors(directory.resolve("collections/" + collection));
         try (FileChannel file =
-                FileChannel.open(vectors, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                FileChannel.open(
+                        vectors.file(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
             while (bytes.hasRemaining() && file.read(bytes) >= 0) {}
-            int middle = bytes.capacity() / 2;
+            int middle = (int) (vectors.offset() + vectors.length() / 2);
             bytes.put(middle, (byte) (bytes.get(middle) ^ 1));
             if (fixChecksum) {
                 var crc = new CRC32();

@@ -29,7 +29,7 @@ import java.nio.file.Path;
  */
 class CorruptionIT {
 
-    private static final int CORRUPTIONS = 31; // One for each kind of file.
+    private static final int CORRUPTIONS = 32; // One for each kind of file.
     private static final int HEAP_MIB = 96;
 
     @TempDir Path temporary;
@@ -67,6 +67,8 @@ class CorruptionIT {
                         "lynse.lock",
                         "segments_N",
                         "si",
+                        "cfs",
+                        "cfe",
                         "fnm",
                         "tim",
                         "tip",

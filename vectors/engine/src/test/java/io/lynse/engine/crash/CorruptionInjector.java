@@ -106,7 +106,7 @@ final class CorruptionInjector {
                 Path to = copy.resolve(file);
                 Files.createDirectories(to.getParent());
                 if (file.equals(except)) continue;
-                if (file.startsWith("collections") && !file.endsWith("write.lock")) {
+                if (file.startsWith("collections")) {
                     Files.createLink(to, original.resolve(file));
                 } else {
                     Files.copy(original.resolve(file), to);

@@ -198,8 +198,8 @@ class DiskFullRecoveryIT {
                     }
                     return true;
                 });
+        CollectionId created = engine.create("created");
         engine.engine().checkpoint();
-        CollectionId created = engine.create("created"); // Lucene cannot create its lock file.
         assertThat(engine.engine().health().unavailableCollections()).hasSize(2);
         assertThat(engine.engine().health().corruptCollections()).isEmpty();
 

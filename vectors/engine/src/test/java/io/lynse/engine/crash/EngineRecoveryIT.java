@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.changes.LiveCopy;
 import io.lynse.engine.flush.FlushObserver;
@@ -216,7 +217,7 @@ class EngineRecoveryIT {
         }
         try (Stream<Path> files = Files.list(collectionDirectory(temporary, id))) {
             Path vectors =
-                    files.filter(file -> file.toString().endsWith(".vec"))
+                    files.filter(file -> file.toString().endsWith(".cfs"))
                             .findFirst()
                             .orElseThrow();
             Files.write(vectors, new byte[3], StandardOpenOption.TRUNCATE_EXISTING);
@@ -274,15 +275,10 @@ class EngineRecoveryIT {
     }
 
     private void flipBitInVectorFile(CollectionId id) throws IOException {
-        try (Stream<Path> files = Files.list(collectionDirectory(temporary, id));
-                var vectors =
-                        FileChannel.open(
-                                files.filter(file -> file.toString().endsWith(".vec"))
-                                        .findFirst()
-                                        .orElseThrow(),
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE)) {
-            long inTheLastVector = vectors.size() - 16 - 3;
+        var entry = StoredFiles.compoundVectors(collectionDirectory(temporary, id));
+        try (var vectors =
+                FileChannel.open(entry.file(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long inTheLastVector = entry.offset() + entry.length() - 16 - 3;
             ByteBuffer one = ByteBuffer.allocate(1);
             vectors.read(one, inTheLastVector);
             vectors.write(one.put(0, (byte) (one.get(0) ^ 1)).flip(), inTheLastVector);

@@ -52,7 +52,7 @@ class CheckpointTransferFailureIT extends CheckpointTransferFixture {
                                                     .files()
                                                     .get(each.file())
                                                     .path()
-                                                    .endsWith(".vec"))
+                                                    .endsWith(".cfs"))
                             .findFirst()
                             .orElseThrow();
             half = vectors.bytes() / 2;
@@ -135,7 +135,7 @@ class CheckpointTransferFailureIT extends CheckpointTransferFixture {
                 CheckpointReceiver transfer = receiver.storage().checkpointReceiver()) {
             CheckpointFile vectors =
                     lease.manifest().files().stream()
-                            .filter(file -> file.path().endsWith(".vec"))
+                            .filter(file -> file.path().endsWith(".cfs"))
                             .findFirst()
                             .orElseThrow();
             flipBit(temporary.resolve("source").resolve(vectors.path()), vectors.bytes() / 2);
@@ -212,7 +212,7 @@ class CheckpointTransferFailureIT extends CheckpointTransferFixture {
         sourceNode.close();
         try (var files =
                 Files.list(temporary.resolve("source/collections").resolve(float16.toString()))) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".vec")).toList()) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".cfs")).toList()) {
                 flipBit(file, 64);
             }
         }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.RandomRows;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,18 +103,10 @@ class Float16CollectionIT {
         engine.add(id, Ids.range(0, ROWS), allFloat16Values());
         engine.engine().flush();
         engine.engine().checkpoint();
-        try (Stream<Path> files =
-                Files.list(
-                        temporary.resolve("node").resolve("collections").resolve(id.toString()))) {
-            List<Path> vectors = files.filter(file -> file.toString().endsWith(".vec")).toList();
-            assertThat(vectors).allMatch(file -> file.toString().contains("LynseHalfVectors"));
-            long bytes = 0;
-            for (Path file : vectors) bytes += Files.size(file);
-            assertThat(bytes)
-                    .isBetween(
-                            (long) ROWS * DIMENSION * Short.BYTES,
-                            (long) ROWS * DIMENSION * Short.BYTES + 200L * vectors.size());
-        }
+        var vectors = StoredFiles.compoundVectors(temporary.resolve("node/collections/" + id));
+        long bytes = (long) ROWS * DIMENSION * Short.BYTES;
+        assertThat(vectors.name()).contains("LynseHalfVectors");
+        assertThat(vectors.length()).isBetween(bytes, bytes + 200);
     }
 
     @Test

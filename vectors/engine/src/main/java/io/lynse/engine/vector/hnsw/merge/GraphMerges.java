@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -123,7 +124,6 @@ public final class GraphMerges {
         this.listener = listener;
         this.clock = clock;
         graphs = new CollectionGraphs(builds, buildCounter, listener, clock);
-        tiered.setNoCFSRatio(0);
     }
 
     /**
@@ -303,6 +303,16 @@ public final class GraphMerges {
         }
 
         @Override
+        public boolean useCompoundFile(
+                SegmentInfos infos, SegmentCommitInfo merged, MergeContext context)
+                throws IOException {
+            // Lucene would cache sizeInBytes, although the files are about to change.
+            long bytes = 0;
+            for (String name : merged.files()) bytes += merged.info.dir.fileLength(name);
+            return SmallSegments.isSmall(bytes) && !GraphMerge.hasWritten(merged.info);
+        }
+
+        @Override
         public @Nullable MergeSpecification findMerges(
                 MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
             if (isBackingOff()) return null;
@@ -387,8 +397,23 @@ public final class GraphMerges {
         private @Nullable MergeSpecification tieredMerges(
                 MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
             MergeSpecification found = super.findMerges(trigger, infos, context);
-            if (found != null) found.merges.replaceAll(merge -> new TrackedMerge(merge.segments));
+            if (found == null) return smallSegmentMerge(infos, context);
+            found.merges.replaceAll(merge -> new TrackedMerge(merge.segments));
             return found;
+        }
+
+        private @Nullable MergeSpecification smallSegmentMerge(
+                SegmentInfos infos, MergeContext context) throws IOException {
+            var sizes = new LinkedHashMap<SegmentCommitInfo, Long>();
+            for (SegmentCommitInfo info : infos) {
+                if (!context.getMergingSegments().contains(info))
+                    sizes.put(info, info.sizeInBytes());
+            }
+            List<SegmentCommitInfo> sources = SmallSegments.selectMerge(sizes);
+            if (sources.isEmpty()) return null;
+            var specification = new MergeSpecification();
+            specification.add(new TrackedMerge(sources));
+            return specification;
         }
 
         private MergeSpecification graphMerge(
@@ -442,6 +467,9 @@ public final class GraphMerges {
             boolean done = false;
             try {
                 ScopedValue.where(RUNNING, merge)
+                        .where(
+                                CompoundMergeDirectory.ON_WRITE_ERROR,
+                                failed -> abortMerge(merge, failed))
                         .call(
                                 () -> {
                                     super.doMerge(source, merge);
@@ -481,6 +509,9 @@ public final class GraphMerges {
                                     "cannot write the merged segment: " + failed.getMessage()),
                             clock.getAsLong());
             countFailure(merge);
+            // While Lucene writes a compound file, it ignores the exception and checks only this
+            // flag.
+            merge.setAborted();
             listener.onWriteFailure();
             return new MergePolicy.MergeAbortedException(
                     "cannot write the merged segment: " + failed.getMessage());

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -103,6 +104,23 @@ class GraphMergesIT {
     }
 
     @Test
+    void aDiskThatFillsDuringTheCompoundFileOnlyDelaysTheMerge() throws IOException {
+        disk.failingSuffix = ".cfs";
+        disk.full = true;
+        for (int i = 0; i <= SmallSegments.COUNT_MAX; i++) add(1);
+        writer.maybeMerge();
+        await().until(() -> ended.get() > 0);
+        assertThat(failed).hasPositiveValue();
+        assertThat(segmentSizes()).containsExactly(1, 1, 1, 1);
+
+        disk.full = false;
+        nanos.addAndGet(GraphMerges.FAILURE_BACKOFF.toNanos());
+        writer.maybeMerge();
+
+        await().until(() -> segmentSizes().equals(List.of(4)));
+    }
+
+    @Test
     void doesNotStartGraphThatExceedsHeap() throws IOException {
         writer.rollback();
         open(GraphHeapEstimate.bytes(ROWS - 1, SPEC.m()));
@@ -144,7 +162,7 @@ class GraphMergesIT {
                                     }
                                 });
         merges.configure(config, (_, _) -> {});
-        writer = new IndexWriter(disk, config);
+        writer = new IndexWriter(new CompoundMergeDirectory(disk), config);
     }
 
     private GraphMerges merges(GraphBuilds builds, GraphBuildCounter buildCounter) {
@@ -177,6 +195,12 @@ class GraphMergesIT {
         writer.flush();
     }
 
+    private List<Integer> segmentSizes() throws IOException {
+        try (DirectoryReader reader = DirectoryReader.open(writer)) {
+            return reader.leaves().stream().map(leaf -> leaf.reader().numDocs()).toList();
+        }
+    }
+
     private IndexState state() throws IOException {
         try (DirectoryReader reader = DirectoryReader.open(writer)) {
             return merges.state(reader);
@@ -187,6 +211,7 @@ class GraphMergesIT {
     private static final class FillableDisk extends FilterDirectory {
 
         private volatile boolean full;
+        private volatile String failingSuffix = "";
 
         FillableDisk(Directory in) {
             super(in);
@@ -199,7 +224,8 @@ class GraphMergesIT {
             return new FilterIndexOutput("small", name, output) {
                 @Override
                 public void writeBytes(byte[] bytes, int offset, int length) throws IOException {
-                    if (full) throw new IOException("no space left");
+                    if (full && name.endsWith(failingSuffix))
+                        throw new IOException("no space left");
                     super.writeBytes(bytes, offset, length);
                 }
             };
