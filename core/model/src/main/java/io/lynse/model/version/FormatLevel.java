@@ -43,10 +43,11 @@ public enum FormatLevel {
     VECTOR_STORAGE(12, "0.6.0", "the removal of vectors, and indexes on disk"),
     /** This level also adds generation tokens. */
     DATA_SAFETY(13, "0.6.0", "drop records and the erasure of rows"),
-    LOG_LAYOUT(14, "0.6.0", "log segments clustered by label set, and incremental stream commits");
+    LOG_LAYOUT(14, "0.6.0", "log segments clustered by label set, and incremental stream commits"),
+    MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = LOG_LAYOUT;
+    public static final FormatLevel CURRENT = MANY_COLLECTIONS;
 
     private final int number;
     private final String release;
