@@ -16,11 +16,21 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 import javax.net.ssl.SSLContext;
 
-/** Forwards a request to the leader coordinator and returns its response unchanged. */
-public final class Forwarder {
+/**
+ * Forwards a request to the leader coordinator and returns its response unchanged. Thread-safe.
+ *
+ * <p>Each request uses a new connection. If a pooled connection failed, it would be unknown whether
+ * the request was sent. A new client starts threads, so a client is reused if the leader has closed
+ * its connection. Leaders up to release 0.6.0 keep the connection open.
+ */
+public final class Forwarder implements AutoCloseable {
+
+    private static final int IDLE_CLIENTS_MAX = 4;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -32,28 +42,28 @@ public final class Forwarder {
      */
     public record Request(String method, String target, Map<String, String> headers, byte[] body) {}
 
-    private Forwarder() {}
+    private final SSLContext sslContext;
+    private final Queue<HttpClient> idleClients = new ArrayBlockingQueue<>(IDLE_CLIENTS_MAX);
+
+    /** Creates a forwarder that verifies the leader's TLS certificate with the given context. */
+    public Forwarder(SSLContext sslContext) {
+        this.sslContext = sslContext;
+    }
 
     /**
      * Forwards one request.
      *
-     * @param sslContext verifies the leader's TLS certificate
      * @return the response, or empty if the request was not executed because the connection failed
      *     or the target is no longer the leader
      * @throws LynseException OutcomeUnknown if the request was sent but no response arrived in time
      */
-    public static Optional<HttpResponse<byte[]>> forward(
-            String leader, Request request, Deadline deadline, SSLContext sslContext) {
+    public Optional<HttpResponse<byte[]>> forward(
+            String leader, Request request, Deadline deadline) {
         var out =
                 build(leader, request)
                         .timeout(Duration.ofNanos(Math.max(1, deadline.remainingNanos())));
-        // Use a new client, and thus a new connection, each time. If a pooled connection had been
-        // closed, it would be unknown whether the request was sent. Forwarded requests are rare, so
-        // the cost is acceptable.
-        try (HttpClient client =
-                HttpClients.builder(sslContext).connectTimeout(CONNECT_TIMEOUT).build()) {
-            HttpResponse<byte[]> response =
-                    client.send(out.build(), HttpResponse.BodyHandlers.ofByteArray());
+        try {
+            HttpResponse<byte[]> response = send(out.build());
             return response.headers()
                             .firstValue(ForwardPolicy.PROXIED)
                             .filter(ForwardPolicy.NOT_EXECUTED::equals)
@@ -90,6 +100,27 @@ public final class Forwarder {
                                     + " was executing the request"),
                     stopped);
         }
+    }
+
+    private HttpResponse<byte[]> send(HttpRequest request)
+            throws IOException, InterruptedException {
+        HttpClient client = idleClients.poll();
+        if (client == null)
+            client = HttpClients.builder(sslContext).connectTimeout(CONNECT_TIMEOUT).build();
+        boolean kept = false;
+        try {
+            var response = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
+            String connection = response.headers().firstValue("Connection").orElse("");
+            kept = connection.equalsIgnoreCase("close") && idleClients.offer(client);
+            return response;
+        } finally {
+            if (!kept) client.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        for (HttpClient idle; (idle = idleClients.poll()) != null; ) idle.close();
     }
 
     private static HttpRequest.Builder build(String leader, Request request) {

@@ -72,7 +72,7 @@ public final class ForwardFilter implements Filter {
     private final MetadataAuthority authority;
     private final String self;
     private final Duration requestTimeout;
-    private final SSLContext sslContext;
+    private final Forwarder forwarder;
 
     /**
      * Creates the filter.
@@ -90,7 +90,12 @@ public final class ForwardFilter implements Filter {
         this.authority = authority;
         this.self = self;
         this.requestTimeout = requestTimeout;
-        this.sslContext = sslContext;
+        this.forwarder = new Forwarder(sslContext);
+    }
+
+    @Override
+    public void destroy() {
+        forwarder.close();
     }
 
     @Override
@@ -134,6 +139,7 @@ public final class ForwardFilter implements Filter {
         var buffered = new ContentCachingResponseWrapper(out);
         chain.doFilter(in, buffered);
         out.setHeader(ForwardPolicy.META_EPOCH, Long.toString(authority.image().metaEpoch()));
+        out.setHeader("Connection", "close"); // The Forwarder can then reuse its client.
         buffered.copyBodyToResponse();
     }
 
@@ -201,7 +207,7 @@ public final class ForwardFilter implements Filter {
                 case Decision.Reject(LynseError error) -> throw new LynseException(error);
                 case Decision.Forward(String leader) -> {
                     Optional<HttpResponse<byte[]>> response =
-                            Forwarder.forward(leader, request.get(), deadline, sslContext);
+                            forwarder.forward(leader, request.get(), deadline);
                     if (response.isPresent()) {
                         awaitImage(
                                 response.get()
