@@ -114,6 +114,22 @@ public record GroupView(
                 .anyMatch(new Member(uri, node)::equals);
     }
 
+    /** Returns whether the views differ at most in their metadata version and their coordinator. */
+    boolean hasSameGroupState(GroupView other) {
+        return equals(
+                new GroupView(
+                        other.clusterId,
+                        other.group,
+                        other.primaryEpoch,
+                        metaEpoch,
+                        other.version,
+                        other.primary,
+                        other.replicas,
+                        coordinatorUri,
+                        other.owners,
+                        other.durability));
+    }
+
     /** Compares by primary epoch and then by metadata epoch. A node adopts only newer views. */
     public boolean isNewerThan(GroupView other) {
         return VERSION_ORDER.compare(this, other) > 0;

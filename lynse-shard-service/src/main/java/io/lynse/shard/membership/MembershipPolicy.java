@@ -193,6 +193,20 @@ public final class MembershipPolicy {
         return new RuntimeState(state.self(), new PersistentState(null, epoch, epoch), epoch);
     }
 
+    /**
+     * Returns whether a new state must reach the disk. Each change of any collection gives every
+     * member a newer view of an unchanged group. A restart may forget such a view, because the
+     * group's version only increases: all views in between describe the same group.
+     */
+    static boolean needsPersisting(PersistentState before, PersistentState next) {
+        return !(before.assignment() instanceof Assignment old
+                && next.assignment() instanceof Assignment current
+                && old.uri().equals(current.uri())
+                && old.view().hasSameGroupState(current.view())
+                && before.seenEpoch().equals(next.seenEpoch())
+                && before.ledEpoch().equals(next.ledEpoch()));
+    }
+
     public static Role role(RuntimeState state) {
         Assignment assignment = state.persistent().assignment();
         if (assignment == null) return Role.STANDALONE;

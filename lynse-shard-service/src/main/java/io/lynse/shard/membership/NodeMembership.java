@@ -175,7 +175,7 @@ public final class NodeMembership {
 
     /**
      * Applies a state that the replication protocol decided. The state is on disk when this method
-     * returns.
+     * returns, if it {@linkplain MembershipPolicy#needsPersisting must be}.
      *
      * @throws LynseException Internal if the state cannot be persisted
      */
@@ -273,7 +273,8 @@ public final class NodeMembership {
     private void persistAndPublish(RuntimeState next) {
         try {
             if (next.persistent().assignment() == null) finalized.persist();
-            file.write(next.persistent());
+            if (MembershipPolicy.needsPersisting(state.persistent(), next.persistent()))
+                file.write(next.persistent());
         } catch (UncheckedIOException failed) {
             // The disk may now hold the new state while memory holds the old one. That is safe,
             // because the old state promises less.

@@ -38,6 +38,27 @@ class NodeMembershipIT {
     }
 
     @Test
+    void aNewerViewIsWrittenOnlyIfTheGroupOrAnEpochHasChanged() throws IOException {
+        var epoch = new Epoch(5);
+        NodeMembership node = open();
+        node.transitionTo(member(epoch));
+
+        var unchanged = new PersistentState.Assignment(view(5, 11), "http://me");
+        node.transitionTo(
+                new RuntimeState(ME, new PersistentState(unchanged, epoch, epoch), epoch));
+        assertThat(node.state().persistent().assignment()).isEqualTo(unchanged);
+        assertThat(onDisk()).isEqualTo(member(epoch).persistent());
+
+        var alone =
+                new PersistentState.Assignment(view(5, 12).withReplicas(List.of()), "http://me");
+        for (Epoch seen : List.of(epoch, epoch.next())) {
+            var changed = new PersistentState(alone, seen, epoch);
+            node.transitionTo(RuntimeState.started(ME, changed));
+            assertThat(onDisk()).isEqualTo(changed);
+        }
+    }
+
+    @Test
     void memberRejectsDirectWriteAndNamesItsCoordinator() throws IOException {
         NodeMembership node = open();
         assertThat(node.<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
