@@ -8,6 +8,7 @@ import io.lynse.model.logs.LogSettings;
 import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +32,7 @@ import java.util.stream.Collectors;
  * @param bucketCount the number of buckets of new collections
  * @param durability the conditions for acknowledging a write
  * @param databases the database names, sorted
- * @param collections the collections by full name
+ * @param catalog the collections
  * @param groups the shard groups in configuration order, which is also the order in which buckets
  *     are assigned
  * @param nextCollectionId the next free collection id; ids are never reused, so rows of a dropped
@@ -53,7 +55,7 @@ public record ClusterImage(
         int bucketCount,
         Durability durability,
         NavigableSet<String> databases,
-        NavigableMap<String, CollectionImage> collections,
+        CollectionCatalog catalog,
         Map<ShardGroupId, ShardGroupImage> groups,
         long nextCollectionId,
         LeaseImage lease,
@@ -76,8 +78,7 @@ public record ClusterImage(
         if (bucketCount < 1) {
             throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
         }
-        databases = Collections.unmodifiableNavigableSet(new TreeSet<>(databases));
-        collections = Collections.unmodifiableNavigableMap(new TreeMap<>(collections));
+        if (!(databases instanceof TreePSet)) databases = TreePSet.from(databases);
         groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
         coordinators = Collections.unmodifiableMap(new LinkedHashMap<>(coordinators));
     }
@@ -101,7 +102,7 @@ public record ClusterImage(
                 bucketCount,
                 durability,
                 databases,
-                collections,
+                CollectionCatalog.of(collections.values()),
                 groups,
                 nextCollectionId,
                 lease,
@@ -193,8 +194,9 @@ public record ClusterImage(
                                                                         ReplicaState.STALE))
                                                 .toList(),
                                         group.floorLsn())));
-        var recoveredCollections = new TreeMap<>(collections);
-        recoveredCollections.replaceAll((_, collection) -> ReshardingRules.recovered(collection));
+        var recoveredCollections =
+                CollectionCatalog.of(
+                        collections().values().stream().map(ReshardingRules::recovered).toList());
         // If no coordinator ever took the lease, the recovered cluster needs none either.
         var vacantLease =
                 lease.epoch().equals(LeaseEpoch.NONE)
@@ -253,10 +255,25 @@ public record ClusterImage(
 
     /** Returns the ids of all listed generations. */
     public Set<CollectionId> generationIds() {
-        return collections.values().stream()
+        return collections().values().stream()
                 .flatMap(collection -> collection.generations().stream())
                 .map(Generation::id)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the collections by full name. The instance changes only with a collection. */
+    public NavigableMap<String, CollectionImage> collections() {
+        return catalog.byName();
+    }
+
+    /** Returns whether another image has the same groups, hosts and cluster-wide settings. */
+    public boolean hasSameLayout(ClusterImage other) {
+        return clusterId.equals(other.clusterId)
+                && groups.equals(other.groups)
+                && Objects.equals(topology, other.topology)
+                && durability.equals(other.durability)
+                && formatLevel == other.formatLevel
+                && Objects.equals(logSettings, other.logSettings);
     }
 
     /** Returns the largest number of shard groups that a new collection can span. */
@@ -265,53 +282,36 @@ public record ClusterImage(
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
-        return collections.get(name.toString());
+        return collections().get(name.toString());
     }
 
     public Optional<CollectionImage> collection(CollectionId id) {
-        return collections.values().stream()
-                .filter(collection -> collection.id().equals(id))
-                .findFirst();
+        return catalog.byGeneration(id).filter(collection -> collection.id().equals(id));
     }
 
     /** Returns the collection whose first generation had this id. */
     public Optional<CollectionImage> collectionByOrigin(CollectionId origin) {
-        return collections.values().stream()
-                .filter(collection -> collection.origin().equals(origin))
-                .findFirst();
+        return catalog.byOrigin(origin);
     }
 
     /** Returns the collection that has this alias. */
     public Optional<CollectionImage> collectionByAlias(CollectionName alias) {
-        if (alias.isHidden()) return Optional.empty();
-        return collections.values().stream()
-                .filter(
-                        collection ->
-                                collection.name().database().equals(alias.database())
-                                        && collection.aliases().contains(alias.collection()))
-                .findFirst();
+        return catalog.byAlias(alias);
     }
 
     /** Returns the aliases of a database, each with the name of its collection. */
     public SortedMap<String, String> aliasesOf(String database) {
-        var aliases = new TreeMap<String, String>();
-        for (CollectionImage collection : collectionsOf(database)) {
-            collection
-                    .aliases()
-                    .forEach(alias -> aliases.put(alias, collection.name().collection()));
-        }
-        return aliases;
+        return catalog.aliasesOf(database);
     }
 
     /** Returns the collections of all databases, without the hidden ones. */
     public List<CollectionImage> visibleCollections() {
-        return collections.values().stream().filter(each -> !each.name().isHidden()).toList();
+        return collections().values().stream().filter(each -> !each.name().isHidden()).toList();
     }
 
     /** Returns the visible collections of a database, sorted by name. */
     public List<CollectionImage> collectionsOf(String database) {
-        return collections.values().stream()
-                .filter(collection -> collection.name().database().equals(database))
+        return catalog.inDatabase(database).stream()
                 .filter(collection -> !collection.name().isHidden())
                 .toList();
     }

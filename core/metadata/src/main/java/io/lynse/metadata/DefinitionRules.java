@@ -115,11 +115,7 @@ public final class DefinitionRules {
 
     private static Optional<LynseError> growthError(ClusterImage image, long addedBytes) {
         if (addedBytes <= 0) return Optional.empty();
-        long total =
-                addedBytes
-                        + image.collections().values().stream()
-                                .mapToLong(each -> each.properties().bytes())
-                                .sum();
+        long total = addedBytes + image.catalog().propertyBytes();
         if (total <= CLUSTER_BYTES_MAX) return Optional.empty();
         return Optional.of(
                 LynseError.invalid(

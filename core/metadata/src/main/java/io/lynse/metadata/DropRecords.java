@@ -1,8 +1,10 @@
 package io.lynse.metadata;
 
 import io.lynse.model.collection.CollectionId;
+import io.lynse.model.version.FormatLevel;
 
-import java.util.ArrayList;
+import org.pcollections.OrderedPSet;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -14,14 +16,20 @@ import java.util.Set;
  *
  * @param ids oldest first
  */
-public record DropRecords(List<CollectionId> ids) {
+public record DropRecords(OrderedPSet<CollectionId> ids) {
+
     public static final DropRecords NONE = new DropRecords(List.of());
 
-    /** A record expires after this many later drops. */
-    static final int RECORDS_MAX = 4096;
+    public DropRecords(List<CollectionId> ids) {
+        this(OrderedPSet.from(ids));
+    }
 
-    public DropRecords {
-        ids = List.copyOf(ids);
+    /**
+     * Returns the number of later drops after which a record expires. All owners must compute the
+     * same records, so the number changes only with the format level.
+     */
+    static int recordsMax(int formatLevel) {
+        return formatLevel >= FormatLevel.MANY_COLLECTIONS.number() ? 65_536 : 4096;
     }
 
     public boolean contains(CollectionId id) {
@@ -29,15 +37,16 @@ public record DropRecords(List<CollectionId> ids) {
     }
 
     /** Adds all generations of one change, even if they exceed the limit. */
-    public DropRecords with(Set<CollectionId> dropped) {
+    public DropRecords with(Set<CollectionId> dropped, int formatLevel) {
         if (dropped.isEmpty()) return this;
-        var all = new ArrayList<>(without(dropped).ids);
-        all.addAll(dropped.stream().sorted(Comparator.comparingLong(CollectionId::value)).toList());
-        int kept = Math.min(all.size(), Math.max(RECORDS_MAX, dropped.size()));
-        return new DropRecords(all.subList(all.size() - kept, all.size()));
+        var added = dropped.stream().sorted(Comparator.comparingLong(CollectionId::value)).toList();
+        OrderedPSet<CollectionId> all = ids.minusAll(dropped).plusAll(added);
+        int kept = Math.max(recordsMax(formatLevel), dropped.size());
+        while (all.size() > kept) all = all.minus(all.iterator().next());
+        return new DropRecords(all);
     }
 
     public DropRecords without(Set<CollectionId> kept) {
-        return new DropRecords(ids.stream().filter(id -> !kept.contains(id)).toList());
+        return new DropRecords(ids.minusAll(kept));
     }
 }

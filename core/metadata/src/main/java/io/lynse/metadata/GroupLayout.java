@@ -102,10 +102,7 @@ public final class GroupLayout {
             if (topology == null) return List.copyOf(image.groups().keySet());
             count = Math.clamp(topology.hostsWith(HostRole.INGEST).size(), 1, image.shardsMax());
         }
-        Map<ShardGroupId, Integer> collections = new HashMap<>();
-        for (CollectionImage collection : image.collections().values()) {
-            collection.table().groups().forEach(id -> collections.merge(id, 1, Integer::sum));
-        }
+
         Map<ShardGroupId, String> primaryHosts = new HashMap<>();
         if (topology != null) {
             image.groups()
@@ -116,7 +113,7 @@ public final class GroupLayout {
         }
         Map<String, Integer> chosenPerHost = new HashMap<>();
         Comparator<ShardGroupId> preferred =
-                Comparator.comparingInt((ShardGroupId id) -> collections.getOrDefault(id, 0))
+                Comparator.comparingInt(image.catalog()::shardCount)
                         .thenComparingInt(
                                 id ->
                                         chosenPerHost.getOrDefault(

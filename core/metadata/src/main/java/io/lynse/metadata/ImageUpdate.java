@@ -8,24 +8,25 @@ import io.lynse.model.logs.LogSettings;
 import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Applies one record to an image. It holds the parts of the next image while they change. */
 final class ImageUpdate {
 
     private final ClusterImage base;
     private Durability durability;
-    private NavigableSet<String> databases;
-    private NavigableMap<String, CollectionImage> collections;
+    private TreePSet<String> databases;
+    private CollectionCatalog catalog;
+    // The earlier states of the collections that the record has replaced or removed.
+    private final List<CollectionImage> superseded = new ArrayList<>();
     private final Map<ShardGroupId, ShardGroupImage> groups;
     private long nextCollectionId;
     private LeaseImage lease;
@@ -39,8 +40,8 @@ final class ImageUpdate {
     ImageUpdate(ClusterImage base) {
         this.base = base;
         durability = base.durability();
-        databases = base.databases();
-        collections = base.collections();
+        databases = (TreePSet<String>) base.databases();
+        catalog = base.catalog();
         groups = new LinkedHashMap<>(base.groups());
         nextCollectionId = base.nextCollectionId();
         lease = base.lease();
@@ -54,20 +55,21 @@ final class ImageUpdate {
 
     ClusterImage apply(MetadataRecord record) {
         switch (record) {
-            case MetadataRecord.DatabaseCreated(String database) -> editDatabases().add(database);
+            case MetadataRecord.DatabaseCreated(String database) ->
+                    databases = databases.plus(database);
             case MetadataRecord.DatabaseDropped(String database) -> {
-                editDatabases().remove(database);
-                editCollections().values().removeIf(old -> old.name().database().equals(database));
+                databases = databases.minus(database);
+                catalog.inDatabase(database).forEach(this::remove);
             }
             case MetadataRecord.CollectionDeclared(CollectionImage declared) -> {
                 // The switch of a load declares a hidden collection again, with another name.
-                editCollections().values().removeIf(old -> old.id().equals(declared.id()));
-                collections.put(declared.name().toString(), declared);
+                base.collection(declared.id()).ifPresent(this::remove);
+                put(declared);
                 nextCollectionId = Math.max(nextCollectionId, declared.origin().value() + 1);
                 nextCollectionId = Math.max(nextCollectionId, declared.id().value() + 1);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) ->
-                    editCollections().values().removeIf(old -> old.id().equals(id));
+                    base.collection(id).ifPresent(this::remove);
             case MetadataRecord.DimensionFixed(CollectionId id, int dimension) ->
                     change(id, old -> old.withDimension(dimension));
             case MetadataRecord.IndexSet(CollectionId id, var mode, String parameters) ->
@@ -134,18 +136,16 @@ final class ImageUpdate {
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) ->
                     coordinators.remove(process);
         }
-        ClusterImage next = build(base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0));
-        if (!base.recordsDrops() || !canRemoveGenerations(record)) return next;
-        var removed = new HashSet<>(base.generationIds());
-        removed.removeAll(next.generationIds());
-        return next.withDrops(base.drops().with(removed));
+        if (base.recordsDrops()) drops = drops.with(removedGenerations(), formatLevel);
+        return build(base.metaEpoch() + (record.raisesMetaEpoch() ? 1 : 0));
     }
 
-    private static boolean canRemoveGenerations(MetadataRecord record) {
-        return record instanceof MetadataRecord.DatabaseDropped
-                || record instanceof MetadataRecord.CollectionDropped
-                || record instanceof MetadataRecord.CollectionDeclared
-                || record instanceof MetadataRecord.ReshardingChanged;
+    private Set<CollectionId> removedGenerations() {
+        return superseded.stream()
+                .flatMap(old -> old.generations().stream())
+                .map(Generation::id)
+                .filter(id -> catalog.byGeneration(id).isEmpty())
+                .collect(Collectors.toSet());
     }
 
     ClusterImage withFormatLevel(int level) {
@@ -165,10 +165,7 @@ final class ImageUpdate {
     }
 
     private void changeResharding(CollectionId origin, @Nullable Resharding resharding) {
-        editCollections()
-                .replaceAll(
-                        (_, old) ->
-                                old.origin().equals(origin) ? old.withResharding(resharding) : old);
+        base.collectionByOrigin(origin).ifPresent(old -> put(old.withResharding(resharding)));
         if (resharding != null)
             nextCollectionId = Math.max(nextCollectionId, resharding.target().id().value() + 1);
     }
@@ -180,7 +177,7 @@ final class ImageUpdate {
                 base.bucketCount(),
                 durability,
                 databases,
-                collections,
+                catalog,
                 groups,
                 nextCollectionId,
                 lease,
@@ -192,19 +189,19 @@ final class ImageUpdate {
                 labelRoutingFromMillis);
     }
 
-    private NavigableSet<String> editDatabases() {
-        databases = new TreeSet<>(databases);
-        return databases;
+    private void put(CollectionImage collection) {
+        CollectionImage old = catalog.byName().get(collection.name().toString());
+        if (old != null) superseded.add(old);
+        catalog = catalog.with(collection);
     }
 
-    /** Copies on demand, because there can be many collections, and most records change none. */
-    private NavigableMap<String, CollectionImage> editCollections() {
-        collections = new TreeMap<>(collections);
-        return collections;
+    private void remove(CollectionImage old) {
+        superseded.add(old);
+        catalog = catalog.without(old);
     }
 
     private void change(CollectionId id, UnaryOperator<CollectionImage> change) {
-        editCollections().replaceAll((_, old) -> old.id().equals(id) ? change.apply(old) : old);
+        base.collection(id).map(change).ifPresent(this::put);
     }
 
     private void change(ShardGroupId id, UnaryOperator<ShardGroupImage> change) {
@@ -212,12 +209,12 @@ final class ImageUpdate {
     }
 
     private void changeAliases(AliasChange change) {
-        var aliases = change.aliasesByCollection(base.aliasesOf(change.database()));
-        for (CollectionImage old : base.collectionsOf(change.database())) {
-            List<String> names = aliases.getOrDefault(old.name().collection(), List.of());
-            if (!names.equals(old.aliases()))
-                editCollections().put(old.name().toString(), old.withAliases(names));
-        }
+        change.changedCollections(base.aliasesOf(change.database()))
+                .forEach(
+                        (name, aliases) -> {
+                            CollectionImage old = base.collection(name);
+                            if (old != null) put(old.withAliases(aliases));
+                        });
     }
 
     /**

@@ -146,7 +146,7 @@ public final class ReshardingRules {
      */
     public static ClusterImage forRestore(ClusterImage image) {
         ClusterImage safe = image;
-        for (CollectionImage collection : image.collections().values()) {
+        for (CollectionImage collection : image.catalog().resharding()) {
             Resharding running = collection.resharding();
             if (running != null && running.phase() == Phase.SWITCHED) {
                 safe =
@@ -161,8 +161,7 @@ public final class ReshardingRules {
 
     /** Returns whether the later image has a generation from a switch after the earlier image. */
     public static boolean hasSwitched(ClusterImage earlier, ClusterImage later) {
-        return later.collections().values().stream()
-                .filter(collection -> !collection.id().equals(collection.origin()))
+        return later.catalog().switched().stream()
                 .anyMatch(
                         collection ->
                                 earlier.collection(collection.id())

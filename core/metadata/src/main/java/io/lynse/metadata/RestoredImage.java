@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** Builds the first image of a cluster that takes over the data of another cluster. */
 public final class RestoredImage {
@@ -63,8 +62,11 @@ public final class RestoredImage {
                     group.id(),
                     new ShardGroupImage(group.id(), primary, epoch, 1, group.replicas()));
         }
-        var collections = new TreeMap<>(source.collections());
-        collections.replaceAll((_, collection) -> withoutReusedIds(collection));
+        var collections =
+                CollectionCatalog.of(
+                        source.collections().values().stream()
+                                .map(RestoredImage::withoutReusedIds)
+                                .toList());
         ClusterImage raised = source.recovered();
         return new ClusterImage(
                 clusterId,
@@ -97,7 +99,10 @@ public final class RestoredImage {
     public static ClusterImage withCollection(ClusterImage image, CollectionImage dropped) {
         CollectionName name = dropped.name();
         ClusterImage next = image.apply(new MetadataRecord.DatabaseCreated(name.database()));
-        for (CollectionImage other : image.collections().values()) {
+        var candidates = new ArrayList<>(image.catalog().hidden());
+        if (image.collection(name) instanceof CollectionImage successor)
+            candidates.addFirst(successor);
+        for (CollectionImage other : candidates) {
             if (other.name().visible().equals(name))
                 next = next.apply(new MetadataRecord.CollectionDropped(other.id()));
         }

@@ -39,4 +39,9 @@ public final class Checksums {
             throw new IllegalStateException("every JVM provides SHA-256", impossible);
         }
     }
+
+    /** Returns the first 64 bits of the SHA-256 hash. */
+    public static long sha256Prefix(byte[] bytes) {
+        return ByteBuffer.wrap(sha256().digest(bytes)).getLong();
+    }
 }

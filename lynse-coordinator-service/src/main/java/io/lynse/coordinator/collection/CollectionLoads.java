@@ -65,10 +65,7 @@ public final class CollectionLoads {
     }
 
     public List<CollectionName> list() {
-        return authority.image().collections().values().stream()
-                .map(CollectionImage::name)
-                .filter(CollectionName::isHidden)
-                .toList();
+        return authority.image().catalog().hidden().stream().map(CollectionImage::name).toList();
     }
 
     /** Performs a switch. The upload and the later steps have their own time limits. */

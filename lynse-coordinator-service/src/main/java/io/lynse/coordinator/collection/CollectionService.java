@@ -150,9 +150,8 @@ public final class CollectionService {
 
     /** Drops a database and returns whether it existed. */
     public boolean dropDatabase(String database, Deadline deadline) {
-        for (CollectionImage collection : authority.image().collections().values()) {
-            if (collection.name().database().equals(database))
-                unknownShards.requireRemovable(collection, deadline);
+        for (CollectionImage collection : authority.image().catalog().inDatabase(database)) {
+            unknownShards.requireRemovable(collection, deadline);
         }
         // Read the id limit before proposing. The entry may reach a group much later, when the
         // database has been recreated with new collections. The next reconciliation drops any

@@ -73,8 +73,7 @@ public final class IncompleteShards {
     /** Returns the collections of which a group has an incomplete shard. */
     public static List<CollectionImage> in(
             ClusterImage image, ShardGroupId group, GroupCatalog catalog) {
-        return image.collections().values().stream()
-                .filter(IncompleteShards::isSwitched)
+        return image.catalog().switched().stream()
                 .filter(collection -> collection.table().groups().contains(group))
                 .filter(collection -> isIncomplete(collection, catalog.accessOf(collection.id())))
                 .toList();

@@ -3,16 +3,12 @@ package io.lynse.coordinator.collection;
 import io.lynse.coordinator.shardclient.control.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
-import io.lynse.metadata.Generation;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
-import io.lynse.model.collection.CollectionName;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Finds the shards that the metadata neither lists nor has dropped, for example after the owners
@@ -28,14 +24,7 @@ final class UnknownShards {
      * @param image must be confirmed after the listing, or a new collection can appear unknown
      */
     static List<CollectionInfo> in(ClusterImage image, ShardGroupId group, GroupCatalog catalog) {
-        var names = new HashMap<CollectionId, CollectionName>();
-        for (CollectionImage collection : image.collections().values()) {
-            for (Generation generation : collection.generations()) {
-                if (generation.table().groups().contains(group))
-                    names.put(generation.id(), collection.name().visible());
-            }
-        }
-        Set<CollectionId> listed = image.generationIds();
+
         // The repair of an incomplete shard needs these shards, even without a drop record.
         List<CollectionId> oldShards =
                 IncompleteShards.in(image, group, catalog).stream()
@@ -44,12 +33,23 @@ final class UnknownShards {
         return catalog.collections().stream()
                 .filter(
                         shard ->
-                                listed.contains(shard.id())
-                                        ? !shard.name().visible().equals(names.get(shard.id()))
-                                        : !image.isDropped(shard.id())
-                                                && !oldShards.contains(shard.id()))
+                                image.catalog()
+                                        .byGeneration(shard.id())
+                                        .map(listed -> !belongsTo(listed, group, shard))
+                                        .orElseGet(
+                                                () ->
+                                                        !image.isDropped(shard.id())
+                                                                && !oldShards.contains(shard.id())))
                 .sorted(Comparator.comparingLong(shard -> shard.id().value()))
                 .toList();
+    }
+
+    private static boolean belongsTo(
+            CollectionImage collection, ShardGroupId group, CollectionInfo shard) {
+        return shard.name().visible().equals(collection.name().visible())
+                && collection.generations().stream()
+                        .filter(generation -> generation.id().equals(shard.id()))
+                        .anyMatch(generation -> generation.table().groups().contains(group));
     }
 
     /** Lowers the id limit of a database's drop, so that the drop spares the unknown shards. */

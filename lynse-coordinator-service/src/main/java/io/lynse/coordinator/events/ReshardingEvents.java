@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /** Derives the events of reshardings. Any number of phases can lie between the two images. */
 final class ReshardingEvents {
@@ -23,8 +24,12 @@ final class ReshardingEvents {
 
     static List<ClusterEvent> between(ClusterImage before, ClusterImage after) {
         var events = new ArrayList<ClusterEvent>();
-        for (CollectionImage collection : after.collections().values()) {
-            if (collection.keepsReplacedGeneration()) continue;
+        var names = new TreeSet<String>();
+        for (ClusterImage image : List.of(before, after))
+            image.catalog().resharding().forEach(each -> names.add(each.name().toString()));
+        for (String name : names) {
+            CollectionImage collection = after.collections().get(name);
+            if (collection == null || collection.keepsReplacedGeneration()) continue;
             CollectionImage old = before.collection(collection.name());
             boolean same = old != null && old.origin().equals(collection.origin());
             Resharding previous =

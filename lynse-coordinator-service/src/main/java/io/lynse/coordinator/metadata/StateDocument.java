@@ -3,6 +3,7 @@ package io.lynse.coordinator.metadata;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionCatalog;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.DropRecords;
 import io.lynse.metadata.Durability;
@@ -115,7 +116,7 @@ public final class StateDocument {
     /** Returns the document with only the number of its collections, for clients that poll. */
     public static Map<String, @Nullable Object> summary(ClusterImage image) {
         Map<String, @Nullable Object> document = withoutCollections(image);
-        document.put("collection_count", image.visibleCollections().size());
+        document.put("collection_count", image.catalog().visibleCount());
         return document;
     }
 
@@ -264,7 +265,7 @@ public final class StateDocument {
                         document.get("databases").elements().stream()
                                 .map(ConfigValue::requiredText)
                                 .toList()),
-                collections,
+                CollectionCatalog.of(collections.values()),
                 groups,
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
                 LeaseImage.NONE, // the lease is never cached; it comes from the owners

@@ -105,8 +105,7 @@ public final class IncompleteShardMonitor implements AutoCloseable {
     private static GroupState state(ClusterImage image, ShardGroupId group) {
         return new GroupState(
                 image.group(group).epoch(),
-                image.collections().values().stream()
-                        .filter(IncompleteShards::isSwitched)
+                image.catalog().switched().stream()
                         .filter(collection -> collection.table().groups().contains(group))
                         .map(CollectionImage::id)
                         .toList());
@@ -236,7 +235,7 @@ public final class IncompleteShardMonitor implements AutoCloseable {
 
     private List<HealthProblem> problems() {
         var problems = new ArrayList<HealthProblem>();
-        for (CollectionImage collection : authority.image().collections().values()) {
+        for (CollectionImage collection : authority.image().catalog().switched()) {
             List<String> affected =
                     collection.table().groups().stream()
                             .filter(

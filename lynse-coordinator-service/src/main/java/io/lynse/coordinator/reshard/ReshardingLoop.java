@@ -123,15 +123,14 @@ public final class ReshardingLoop implements AutoCloseable {
         ClusterImage image = authority.image();
         var running = new HashMap<String, Runnable>();
         if (leadership.heldLease().isPresent()) {
-            for (CollectionImage collection : authority.image().collections().values()) {
-                if (collection.resharding() == null) continue;
+            for (CollectionImage collection : authority.image().catalog().resharding()) {
                 Job job = jobOf(collection);
                 running.put(job.target.toString(), job::runOnce);
             }
         }
         jobs.keySet().removeIf(target -> !running.containsKey(target.toString()));
         task.startSubtasks(running);
-        if (image.collections().values().stream().allMatch(each -> each.resharding() == null)) {
+        if (image.catalog().resharding().isEmpty()) {
             authority.awaitNewer(image, Deadline.after(IDLE_WAIT));
         }
     }

@@ -212,7 +212,7 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                                         catalog ->
                                                 IncompleteShards.isFilled(catalog.accessOf(id))));
         return image.apply(new MetadataRecord.CollectionIdsSkipped(next))
-                .withDrops(image.drops().with(newer));
+                .withDrops(image.drops().with(newer, image.formatLevel()));
     }
 
     /** Names every collection that has a shard in the group. */

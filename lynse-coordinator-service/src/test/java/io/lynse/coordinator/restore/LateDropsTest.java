@@ -104,7 +104,8 @@ class LateDropsTest {
                         _ -> true);
         LateDrops late =
                 LateDrops.of(
-                        dropped.withDrops(dropped.drops().with(Set.of(target))),
+                        dropped.withDrops(
+                                dropped.drops().with(Set.of(target), dropped.formatLevel())),
                         Map.of(
                                 new ShardGroupId("sg0"),
                                 stores(target),

@@ -350,12 +350,7 @@ public final class Engine implements AutoCloseable {
      */
     public long largestCollectionId() {
         Store store = replica.storeIfOpen();
-        return store == null
-                ? 0
-                : store.dataset(VectorDataset.class).catalog().generations().stream()
-                        .mapToLong(info -> info.id().value())
-                        .max()
-                        .orElse(0);
+        return store == null ? 0 : store.dataset(VectorDataset.class).catalog().largestId();
     }
 
     public InFlightWrites inFlightWrites() {

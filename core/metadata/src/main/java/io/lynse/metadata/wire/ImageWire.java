@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionCatalog;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.DropRecords;
@@ -48,7 +49,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -126,11 +126,10 @@ public final class ImageWire {
                             + ProductVersion.number()
                             + "; upgrade this node");
         }
-        var collections = new TreeMap<String, CollectionImage>();
+        var collections = new ArrayList<CollectionImage>();
         for (MetadataCollection entry : message.getCollectionsList()) {
             if (entry.getId() == FORMAT_MARKER.getId()) continue;
-            CollectionImage collection = collection(entry);
-            collections.put(collection.name().toString(), collection);
+            collections.add(collection(entry));
         }
         var groups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         for (MetadataGroup entry : message.getGroupsList()) {
@@ -150,7 +149,7 @@ public final class ImageWire {
                         message.getWriteMirrorReplicas(),
                         Math.max(1, message.getMinActiveMembers())),
                 new TreeSet<>(message.getDatabasesList()),
-                collections,
+                CollectionCatalog.of(collections),
                 groups,
                 message.getNextCollectionId(),
                 lease(message.getLease()),

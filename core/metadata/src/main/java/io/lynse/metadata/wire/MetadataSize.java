@@ -28,6 +28,9 @@ public final class MetadataSize {
      */
     public static final int COMMAND_BYTES_MAX = (2 << 20) - 128;
 
+    /** The encoded size of the longest database name. */
+    private static final long DATABASE_BYTES_MAX = 132;
+
     private static final String FULL =
             "the cluster metadata can have at most %s bytes, but this change would leave %s. Drop"
                     + " collections or aliases, or shorten descriptions and properties";
@@ -43,12 +46,20 @@ public final class MetadataSize {
                 throw new LynseException(new LynseError.PayloadTooLarge(size, COMMAND_BYTES_MAX));
             if (!(Decision.decide(image, fenced) instanceof Decision.Accepted accepted)) continue;
             ClusterImage next = image.applyAll(accepted.records());
-            int bytes = catalogBytes(next);
-            if (bytes > BYTES_MAX && bytes > catalogBytes(image))
-                throw new LynseException(
-                        LynseError.invalid("metadata", FULL.formatted(BYTES_MAX, bytes)));
+            if (mayBeFull(next)) {
+                int bytes = catalogBytes(next);
+                if (bytes > BYTES_MAX && bytes > catalogBytes(image))
+                    throw new LynseException(
+                            LynseError.invalid("metadata", FULL.formatted(BYTES_MAX, bytes)));
+            }
             image = next;
         }
+    }
+
+    /** Returns whether the image is so near the limit that only its encoding can decide. */
+    private static boolean mayBeFull(ClusterImage image) {
+        return image.catalog().encodedBytesMax() + DATABASE_BYTES_MAX * image.databases().size()
+                > BYTES_MAX;
     }
 
     /**

@@ -439,6 +439,35 @@ class MetadataWireTest {
     }
 
     @Test
+    void theSizeBoundCoversTheLargestValues() {
+        var id = new CollectionId(Long.MAX_VALUE - 1);
+        var generation = new Generation(id, BucketTable.of(List.of(SG0, SG0, SG1)));
+        var target = new Generation(new CollectionId(Long.MAX_VALUE), generation.table());
+        var resharding =
+                new Resharding(Resharding.Phase.COPYING, Long.MAX_VALUE, generation, target);
+        String text = "語".repeat(255);
+        var plain =
+                ImageWire.collection(FULL).toBuilder()
+                        .setId(id.value())
+                        .setOrigin(id.value() - 1)
+                        .setNextId(Long.MAX_VALUE)
+                        .setDimension(Integer.MAX_VALUE)
+                        .setCollection(text)
+                        .setDescription(text);
+        CollectionImage large = ImageWire.collection(plain.build());
+
+        for (CollectionImage each : List.of(FULL, large, large.withResharding(resharding))) {
+            var encoded =
+                    MetadataImage.newBuilder().addCollections(ImageWire.collection(each)).build();
+            assertThat(image(each).catalog().encodedBytesMax())
+                    .isGreaterThanOrEqualTo(encoded.getSerializedSize());
+        }
+        assertThat(MetadataCollection.getDescriptor().getFields())
+                .as("EncodedSizeBound must cover a new field")
+                .hasSize(15);
+    }
+
+    @Test
     void rejectsMalformedMessages() {
         var tooShort =
                 MetadataCollection.newBuilder(ImageWire.collection(FULL))

@@ -7,6 +7,7 @@ import io.lynse.model.version.FormatLevel;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,14 +123,25 @@ public record AliasChange(String database, List<AliasAction> actions) {
         }
     }
 
-    /** Like {@link #applyTo}, but returns the sorted aliases of each collection that has any. */
-    public Map<String, List<String>> aliasesByCollection(Map<String, String> aliases) {
+    /** Like {@link #applyTo}, but returns all aliases of each collection whose aliases change. */
+    public Map<CollectionName, List<String>> changedCollections(Map<String, String> aliases) {
+        Map<String, List<String>> before = byCollection(new TreeMap<>(aliases));
+        Map<String, List<String>> after = byCollection(applyTo(aliases));
+        before.keySet().forEach(collection -> after.putIfAbsent(collection, List.of()));
+        var changed = new LinkedHashMap<CollectionName, List<String>>();
+        after.forEach(
+                (collection, names) -> {
+                    if (!names.equals(before.get(collection)))
+                        changed.put(new CollectionName(database, collection), names);
+                });
+        return changed;
+    }
+
+    private static Map<String, List<String>> byCollection(SortedMap<String, String> aliases) {
         var grouped = new TreeMap<String, List<String>>();
-        applyTo(aliases)
-                .forEach(
-                        (alias, collection) ->
-                                grouped.computeIfAbsent(collection, _ -> new ArrayList<>())
-                                        .add(alias));
+        aliases.forEach(
+                (alias, collection) ->
+                        grouped.computeIfAbsent(collection, _ -> new ArrayList<>()).add(alias));
         return grouped;
     }
 

@@ -3,9 +3,6 @@ package io.lynse.model.collection;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -124,18 +121,15 @@ public record CollectionProperties(SortedMap<String, String> values) {
 
     /** Rejects an unpaired surrogate, because protobuf would store a question mark instead. */
     static long utf8Bytes(String text) {
-        try {
-            // The encoder has a fast path only for arrays.
-            return StandardCharsets.UTF_8
-                    .newEncoder()
-                    .encode(CharBuffer.wrap(text.toCharArray()))
-                    .remaining();
-        } catch (CharacterCodingException malformed) {
-            throw new LynseException(
-                    LynseError.invalid(
-                            "properties", "a property cannot contain an unpaired surrogate"),
-                    malformed);
+        long bytes = 0;
+        for (int at = 0; at < text.length(); ) {
+            int point = text.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE)
+                throw invalid("a property cannot contain an unpaired surrogate");
+            bytes += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
+            at += Character.charCount(point);
         }
+        return bytes;
     }
 
     static LynseException invalid(String reason) {

@@ -63,8 +63,13 @@ class AliasChangeTest {
                         new Create("also", "v1"),
                         new Create("also", "v2"));
         assertThat(error(ALIASES, swap)).isEmpty();
-        assertThat(new AliasChange("db", swap).aliasesByCollection(ALIASES))
-                .isEqualTo(Map.of("v1", List.of("old"), "v2", List.of("also", "live")));
+        assertThat(new AliasChange("db", swap).changedCollections(ALIASES))
+                .isEqualTo(
+                        Map.of(
+                                new CollectionName("db", "v1"),
+                                List.of("old"),
+                                new CollectionName("db", "v2"),
+                                List.of("also", "live")));
     }
 
     @Test

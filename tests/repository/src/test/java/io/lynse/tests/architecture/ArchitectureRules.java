@@ -221,6 +221,7 @@ final class ArchitectureRules {
                                                 "java.math",
                                                 "java.time",
                                                 "com.google.protobuf..",
+                                                "org.pcollections",
                                                 "org.jspecify..",
                                                 layout.packagesUnder("metadata"),
                                                 layout.packagesUnder("model"),

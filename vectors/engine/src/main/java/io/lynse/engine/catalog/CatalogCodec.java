@@ -88,7 +88,7 @@ public final class CatalogCodec {
                             ReshardWire.access(each.getAccess())));
         }
         var skipped =
-                new SkippedIds(
+                SkippedIds.of(
                         state.getSkippedCollectionIdsList().stream()
                                 .map(
                                         range ->

@@ -18,27 +18,25 @@ import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.wire.v1.CatalogState;
 
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The engine's immutable implementation of {@link Catalog}. Every change returns a new image. */
+/**
+ * The engine's immutable implementation of {@link Catalog}. Every change returns a new image, which
+ * shares the unchanged structure. A lookup or a change takes logarithmic time.
+ */
 public final class CatalogImage implements Catalog, DatasetCatalog {
 
     public static final CatalogImage EMPTY =
             new CatalogImage(
-                    new TreeSet<>(),
-                    new TreeMap<>(),
-                    new TreeMap<>(CatalogImage::compare),
+                    TreePSet.empty(),
+                    CollectionRecords.NONE,
                     1,
                     SkippedIds.NONE,
                     FormatLevel.VECTORS,
@@ -47,9 +45,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     private static final int ERASURES_MAX = 1_000;
 
-    private final SortedSet<String> databases;
-    private final TreeMap<Long, CollectionRecord> byId;
-    private final TreeMap<CollectionName, CollectionRecord> byName;
+    private final TreePSet<String> databases;
+    private final CollectionRecords records;
     private final long nextId;
     private final SkippedIds skipped;
     private final FormatLevel formatLevel; // The highest level of any applied entry.
@@ -57,9 +54,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     private final List<RowErasure.Applied> erasures;
 
     private CatalogImage(
-            SortedSet<String> databases,
-            TreeMap<Long, CollectionRecord> byId,
-            TreeMap<CollectionName, CollectionRecord> byName,
+            TreePSet<String> databases,
+            CollectionRecords records,
             long nextId,
             SkippedIds skipped,
             FormatLevel formatLevel,
@@ -69,8 +65,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         this.formatLevel = formatLevel;
         this.savedObjects = savedObjects;
         this.databases = databases;
-        this.byId = byId;
-        this.byName = byName;
+        this.records = records;
         this.nextId = nextId;
         this.skipped = skipped;
     }
@@ -82,9 +77,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
             SkippedIds skipped) {
         CatalogImage image =
                 new CatalogImage(
-                        new TreeSet<>(databases),
-                        new TreeMap<>(),
-                        new TreeMap<>(CatalogImage::compare),
+                        TreePSet.from(databases),
+                        CollectionRecords.NONE,
                         nextId,
                         skipped,
                         FormatLevel.VECTORS,
@@ -106,43 +100,27 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public Optional<CollectionInfo> find(CollectionName name) {
-        return Optional.ofNullable(byName.get(name)).map(CollectionRecord::info);
+        return Optional.ofNullable(records.named(name)).map(CollectionRecord::info);
     }
 
     @Override
     public Optional<CollectionInfo> findByAlias(CollectionName alias) {
-        if (alias.isHidden()) return Optional.empty();
-        return recordsOf(alias.database())
-                .filter(record -> record.aliases().contains(alias.collection()))
-                .findFirst()
-                .map(CollectionRecord::info);
+        return Optional.ofNullable(records.aliased(alias)).map(CollectionRecord::info);
     }
 
     @Override
     public SortedMap<String, String> aliases(String database) {
-        var aliases = new TreeMap<String, String>();
-        for (CollectionRecord record : recordsOf(database).toList()) {
-            record.aliases()
-                    .forEach(alias -> aliases.put(alias, record.info().name().collection()));
-        }
-        return aliases;
+        return records.aliases(database);
     }
 
     /** Applies a change that has been validated. */
     public CatalogImage withAliases(AliasChange change) {
-        var aliases = change.aliasesByCollection(aliases(change.database()));
         CatalogImage image = this;
-        for (CollectionRecord record : recordsOf(change.database()).toList()) {
-            List<String> names = aliases.getOrDefault(record.info().name().collection(), List.of());
-            if (!names.equals(record.aliases())) image = image.with(record.withAliases(names));
+        for (var changed : change.changedCollections(aliases(change.database())).entrySet()) {
+            CollectionRecord record = records.named(changed.getKey());
+            if (record != null) image = image.with(record.withAliases(changed.getValue()));
         }
         return image;
-    }
-
-    private Stream<CollectionRecord> recordsOf(String database) {
-        return byName.values().stream()
-                .filter(record -> !record.info().name().isHidden())
-                .filter(record -> record.info().name().database().equals(database));
     }
 
     @Override
@@ -158,25 +136,22 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public List<CollectionInfo> collections(String database) {
-        return collections().stream()
-                .filter(info -> info.name().database().equals(database))
-                .toList();
+        return records.visibleIn(database);
     }
 
     @Override
     public List<CollectionInfo> collections() {
-        return byName.values().stream()
-                .map(CollectionRecord::info)
-                .filter(info -> !info.name().isHidden())
-                .toList();
+        return records.visible();
     }
 
     @Override
     public List<CollectionInfo> generations() {
-        return byId.values().stream()
-                .map(CollectionRecord::info)
-                .sorted(Comparator.comparing(CollectionInfo::name, CatalogImage::compare))
-                .toList();
+        return records.inNameOrder().stream().map(CollectionRecord::info).toList();
+    }
+
+    @Override
+    public long largestId() {
+        return records.largestId();
     }
 
     @Override
@@ -224,9 +199,9 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
      * the blob companions.
      */
     public List<CollectionRecord> storedRecords() {
-        var stored = new ArrayList<>(byId.values());
+        var stored = new ArrayList<>(records.inIdOrder());
         if (savedObjects != null) stored.add(savedObjects);
-        for (CollectionRecord record : byId.values()) {
+        for (CollectionRecord record : records.inIdOrder()) {
             CollectionRecord companion = record.blobCompanion();
             if (companion != null) stored.add(companion);
         }
@@ -251,8 +226,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                         null);
         return new CatalogImage(
                 databases,
-                byId,
-                byName,
+                records,
                 nextId,
                 skipped,
                 formatLevel,
@@ -272,7 +246,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     /** Gives a hidden collection its visible name, in place of the collection that has the name. */
     public CatalogImage withVisible(CollectionRecord hidden) {
-        CollectionRecord replaced = byName.get(hidden.info().name().visible());
+        CollectionRecord replaced = records.named(hidden.info().name().visible());
         CatalogImage rest = without(hidden.info().id());
         return replaced == null
                 ? rest.with(hidden.visible())
@@ -290,8 +264,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         var kept = erasures.stream().skip(erasures.size() < ERASURES_MAX ? 0 : 1);
         return new CatalogImage(
                 databases,
-                byId,
-                byName,
+                records,
                 nextId,
                 skipped,
                 formatLevel,
@@ -304,11 +277,11 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return uses(level)
                 ? this
                 : new CatalogImage(
-                        databases, byId, byName, nextId, skipped, level, savedObjects, erasures);
+                        databases, records, nextId, skipped, level, savedObjects, erasures);
     }
 
     public @Nullable CollectionRecord record(CollectionId id) {
-        return byId.get(id.value());
+        return records.get(id);
     }
 
     /** Returns the id for the next collection that is created without an explicit id. */
@@ -326,25 +299,31 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     }
 
     public CatalogImage withDatabase(String database) {
-        var updated = new TreeSet<>(databases);
-        updated.add(database);
         return new CatalogImage(
-                updated, byId, byName, nextId, skipped, formatLevel, savedObjects, erasures);
+                databases.plus(database),
+                records,
+                nextId,
+                skipped,
+                formatLevel,
+                savedObjects,
+                erasures);
     }
 
     /** Removes a database, which must have no collections. */
     public CatalogImage withoutDatabase(String database) {
-        var updated = new TreeSet<>(databases);
-        updated.remove(database);
         return new CatalogImage(
-                updated, byId, byName, nextId, skipped, formatLevel, savedObjects, erasures);
+                databases.minus(database),
+                records,
+                nextId,
+                skipped,
+                formatLevel,
+                savedObjects,
+                erasures);
     }
 
     /** Adds or replaces a collection. Its id is never reused. */
     public CatalogImage with(CollectionRecord record) {
-        var ids = new TreeMap<>(byId);
-        ids.put(record.info().id().value(), record);
-        return changed(ids, namesAfterChange(ids, record.info().name()), record.info().id());
+        return changed(records.with(record), record.info().id());
     }
 
     /**
@@ -352,49 +331,19 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
      * drop can arrive before the create.
      */
     public CatalogImage without(CollectionId id) {
-        var ids = new TreeMap<>(byId);
-        CollectionRecord removed = ids.remove(id.value());
-        return changed(
-                ids, removed == null ? byName : namesAfterChange(ids, removed.info().name()), id);
+        return changed(records.without(id), id);
     }
 
-    private CatalogImage changed(
-            TreeMap<Long, CollectionRecord> ids,
-            TreeMap<CollectionName, CollectionRecord> names,
-            CollectionId used) {
+    private CatalogImage changed(CollectionRecords next, CollectionId used) {
         long id = used.value();
         SkippedIds stillSkipped = id < nextId ? skipped.without(id) : skipped.with(nextId, id);
         return new CatalogImage(
                 databases,
-                ids,
-                names,
+                next,
                 Math.max(nextId, id + 1),
                 stillSkipped,
                 formatLevel,
                 savedObjects,
                 erasures);
-    }
-
-    /**
-     * Resolves one name again. Two of its generations accept reads only before the switch of a
-     * resharding, when the older one is still current.
-     */
-    private TreeMap<CollectionName, CollectionRecord> namesAfterChange(
-            TreeMap<Long, CollectionRecord> ids, CollectionName name) {
-        var names = new TreeMap<CollectionName, CollectionRecord>(CatalogImage::compare);
-        names.putAll((Map<CollectionName, CollectionRecord>) byName);
-        names.remove(name);
-        ids.values().stream()
-                .filter(each -> each.info().name().equals(name) && each.access().acceptsReads())
-                .findFirst()
-                .ifPresent(current -> names.put(name, current));
-        return names;
-    }
-
-    private static int compare(CollectionName a, CollectionName b) {
-        return Comparator.comparing(CollectionName::database)
-                .thenComparing(CollectionName::collection)
-                .thenComparingLong(CollectionName::load)
-                .compare(a, b);
     }
 }

@@ -1,6 +1,8 @@
 package io.lynse.engine.catalog;
 
-import java.util.ArrayList;
+import org.pcollections.TreePMap;
+
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -8,11 +10,11 @@ import java.util.List;
  * but not yet created on this node, although higher ids are. Ids can arrive in any order, because
  * clients create collections concurrently and a group may be unavailable.
  *
- * @param ranges ascending ranges that neither overlap nor touch
+ * @param byStart ranges that neither overlap nor touch
  */
-record SkippedIds(List<Range> ranges) {
+record SkippedIds(TreePMap<Long, Range> byStart) {
 
-    static final SkippedIds NONE = new SkippedIds(List.of());
+    static final SkippedIds NONE = new SkippedIds(TreePMap.empty());
 
     /** The ids from {@code start} (inclusive) to {@code end} (exclusive). */
     record Range(long start, long end) {
@@ -29,17 +31,20 @@ record SkippedIds(List<Range> ranges) {
         }
     }
 
-    SkippedIds {
-        ranges = List.copyOf(ranges);
-        for (int i = 1; i < ranges.size(); i++) {
-            if (ranges.get(i).start <= ranges.get(i - 1).end) {
-                throw new IllegalArgumentException("ranges out of order: " + ranges);
-            }
-        }
+    /** Returns the set of ascending ranges. */
+    static SkippedIds of(List<Range> ranges) {
+        SkippedIds ids = NONE;
+        for (Range range : ranges) ids = ids.with(range.start, range.end);
+        return ids;
+    }
+
+    Collection<Range> ranges() {
+        return byStart.values();
     }
 
     boolean contains(long id) {
-        return ranges.stream().anyMatch(range -> range.contains(id));
+        var floor = byStart.floorEntry(id);
+        return floor != null && floor.getValue().contains(id);
     }
 
     /**
@@ -48,22 +53,18 @@ record SkippedIds(List<Range> ranges) {
      */
     SkippedIds with(long start, long end) {
         if (start == end) return this;
-        var more = new ArrayList<>(ranges);
-        more.add(new Range(start, end));
-        return new SkippedIds(more);
+        var added = new Range(start, end);
+        if (!byStart.isEmpty() && start <= byStart.lastEntry().getValue().end)
+            throw new IllegalArgumentException("range out of order: " + added);
+        return new SkippedIds(byStart.plus(start, added));
     }
 
     SkippedIds without(long id) {
         if (!contains(id)) return this;
-        var left = new ArrayList<Range>();
-        for (Range range : ranges) {
-            if (!range.contains(id)) {
-                left.add(range);
-                continue;
-            }
-            if (range.start < id) left.add(new Range(range.start, id));
-            if (id + 1 < range.end) left.add(new Range(id + 1, range.end));
-        }
+        Range range = byStart.floorEntry(id).getValue();
+        var left = byStart.minus(range.start);
+        if (range.start < id) left = left.plus(range.start, new Range(range.start, id));
+        if (id + 1 < range.end) left = left.plus(id + 1, new Range(id + 1, range.end));
         return new SkippedIds(left);
     }
 }

@@ -2,6 +2,8 @@ package io.lynse.engine.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
@@ -9,10 +11,12 @@ import io.lynse.model.collection.CollectionName;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +111,42 @@ class CatalogImageTest {
                                 IndexMode.DEFAULT));
         assertThat(changed.indexParameters()).isEqualTo(parameters);
         assertThat(changed.created()).isEqualTo(new Lsn(1));
+    }
+
+    @Test
+    void aNameDenotesItsOldestGenerationThatAcceptsReads() {
+        CollectionRecord source = record(1, "a", "x");
+        CollectionRecord target = record(2, "a", "x");
+        CatalogImage both = EMPTY.with(target).with(source).with(record(3, "a-b", "x"));
+        CatalogImage switched =
+                both.with(
+                        source.withAccess(new CollectionAccess(CollectionAccess.Mode.RETIRED, 1)));
+
+        assertThat(both.find(source.info().name())).contains(source.info());
+        assertThat(both.collections("a")).containsExactly(source.info());
+        assertThat(switched.find(source.info().name())).contains(target.info());
+        assertThat(switched.collections("a")).containsExactly(target.info());
+        assertThat(switched.largestId()).isEqualTo(3);
+    }
+
+    /** A copy of any map would allocate 25 times as much. */
+    @Test
+    void aChangeCopiesNoMap() {
+        long few = bytesAllocatedByChanges(200);
+        assertThat(bytesAllocatedByChanges(5_000)).isLessThan(4 * few);
+    }
+
+    private static long bytesAllocatedByChanges(int collections) {
+        CatalogImage image = EMPTY;
+        // A shard group skips the ids of the other groups.
+        for (int i = 1; i <= collections; i++) image = image.with(record(2L * i, "a", "c" + i));
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 1; i <= 100; i++)
+            image =
+                    image.with(record(image.nextId() + 1, "a", "new" + i))
+                            .without(new CollectionId(i));
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private static List<Long> unused(CatalogImage image) {
