@@ -500,9 +500,10 @@ public final class ShardClient {
     public CollectionPart collectionPart(
             ReadFence fence, ClusterImage image, CollectionId collection, Deadline deadline) {
         CollectionState reply = collectionState(fence, collection, false, deadline);
+        // Without rows, there is nothing to index, so the declarations cannot change the report.
         if (reply.hasDeclarationsHash()
-                && declarations.update(image, fence.group(), reply.getDeclarationsHash(), deadline))
-            reply = collectionState(fence, collection, false, deadline);
+                && declarations.update(image, fence.group(), reply.getDeclarationsHash(), deadline)
+                && reply.getRows() > 0) reply = collectionState(fence, collection, false, deadline);
         return calls.decode(
                 reply,
                 state ->

@@ -92,6 +92,11 @@ public final class EngineIndexes {
         declarations.assign(properties);
     }
 
+    /** Like {@link #declare}, for some collections. Empty properties remove the declarations. */
+    public void changeDeclarations(Map<CollectionId, CollectionProperties> changes) {
+        declarations.change(changes);
+    }
+
     /** Returns the {@link #progress} that the node reports to coordinators and clients. */
     public IndexState.Report report(CollectionId id) {
         boolean lacksFieldIndexes = stored(id).lacksDeclared();

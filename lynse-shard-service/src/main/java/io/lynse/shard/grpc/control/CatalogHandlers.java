@@ -73,8 +73,7 @@ public record CatalogHandlers(
                     new LynseError.Conflict(
                             "the index declarations are for another cluster or shard" + " group"));
         }
-        declarations.accept(request);
-        return DeclareIndexesReply.getDefaultInstance();
+        return declarations.accept(request);
     }
 
     public IndexReport awaitIndex(AwaitIndexRequest request) {

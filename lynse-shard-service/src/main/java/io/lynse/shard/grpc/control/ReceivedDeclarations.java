@@ -8,6 +8,7 @@ import io.lynse.model.collection.CollectionProperties;
 import io.lynse.shard.grpc.transport.Replies;
 import io.lynse.wire.DefinitionWire;
 import io.lynse.wire.v1.CollectionDeclarations;
+import io.lynse.wire.v1.DeclareIndexesReply;
 import io.lynse.wire.v1.DeclareIndexesRequest;
 
 import java.util.HashMap;
@@ -33,12 +34,29 @@ public final class ReceivedDeclarations {
         return hash;
     }
 
-    public synchronized void accept(DeclareIndexesRequest request) {
+    /** Applies a request, unless it is outdated or has changes to other declarations. */
+    public synchronized DeclareIndexesReply accept(DeclareIndexesRequest request) {
         // A coordinator with older metadata would delete the files of a new index.
-        if (request.getMetaEpoch() < metaEpoch) return;
-        engine.indexes().declare(Replies.decode("collections", () -> properties(request)));
+        boolean upToDate = request.getMetaEpoch() < metaEpoch || tryApply(request);
+        return DeclareIndexesReply.newBuilder()
+                .setUpToDate(upToDate)
+                .setDeclarationsHash(hash)
+                .build();
+    }
+
+    @GuardedBy("this")
+    private boolean tryApply(DeclareIndexesRequest request) {
+        var properties = Replies.decode("collections", () -> properties(request));
+        if (!request.hasBaseHash()) {
+            engine.indexes().declare(properties);
+        } else if (request.getBaseHash() == hash) {
+            engine.indexes().changeDeclarations(properties);
+        } else if (request.getDeclarationsHash() != hash) {
+            return false;
+        }
         metaEpoch = request.getMetaEpoch();
         hash = request.getDeclarationsHash();
+        return true;
     }
 
     private static Map<CollectionId, CollectionProperties> properties(

@@ -21,14 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Translates the properties of a collection into the keys of its declared indexes. A standalone
@@ -41,7 +42,7 @@ public final class IndexDeclarations {
 
     private final IndexDeclaration.Decoder adapter;
     private final List<Consumer<CollectionId>> listeners = new CopyOnWriteArrayList<>();
-    private volatile Map<CollectionId, CollectionProperties> assigned = Map.of();
+    private final Map<CollectionId, CollectionProperties> assigned = new ConcurrentHashMap<>();
 
     /** Creates a translator for the native API's declarations and those of another API. */
     public IndexDeclarations(IndexDeclaration.Decoder adapter) {
@@ -59,12 +60,21 @@ public final class IndexDeclarations {
 
     /** Replaces the properties from the cluster metadata. Their collections need not exist yet. */
     public synchronized void assign(Map<CollectionId, CollectionProperties> properties) {
-        Map<CollectionId, CollectionProperties> previous = assigned;
-        assigned = Map.copyOf(properties);
-        Stream.concat(previous.keySet().stream(), properties.keySet().stream())
-                .distinct()
-                .filter(id -> !Objects.equals(previous.get(id), properties.get(id)))
-                .forEach(id -> listeners.forEach(listener -> listener.accept(id)));
+        var changes = new HashMap<>(properties);
+        assigned.keySet().forEach(id -> changes.putIfAbsent(id, CollectionProperties.NONE));
+        change(changes);
+    }
+
+    /** Like {@link #assign}, for some collections. Empty properties remove an assignment. */
+    public synchronized void change(Map<CollectionId, CollectionProperties> changes) {
+        changes.forEach(
+                (id, next) -> {
+                    CollectionProperties previous =
+                            next.isEmpty() ? assigned.remove(id) : assigned.put(id, next);
+                    if (!next.equals(
+                            Objects.requireNonNullElse(previous, CollectionProperties.NONE)))
+                        listeners.forEach(listener -> listener.accept(id));
+                });
     }
 
     /** Returns the keys. Clients can store any property, so a malformed one is only logged. */
