@@ -95,7 +95,7 @@ public final class UnknownShardMonitor implements AutoCloseable {
                         .toList();
         // A group that fails stays pending.
         var _ = groups.inParallel(available, group -> check(group, Deadline.after(CALL_TIMEOUT)));
-        if (pending.isEmpty()) authority.awaitNewer(image, Deadline.after(IDLE_WAIT));
+        if (pending.isEmpty()) authority.awaitLayoutChange(image, Deadline.after(IDLE_WAIT));
     }
 
     private static GroupState state(ClusterImage image, ShardGroupId group) {

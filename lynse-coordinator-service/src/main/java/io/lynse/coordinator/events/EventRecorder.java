@@ -55,12 +55,13 @@ public final class EventRecorder implements AutoCloseable {
     private void recordNextChange() {
         ClusterImage previous = image;
         image = authority.awaitChange(previous, nextHealthCheck);
-        // Lease renewals and announcements cause no event.
+        // Lease renewals and announcements cause no event, and collections only by a resharding.
         boolean changed =
-                image.metaEpoch() != previous.metaEpoch()
+                !image.hasSameLayout(previous)
                         || !image.lease().epoch().equals(previous.lease().epoch());
         if (changed || nextHealthCheck.passed()) recordHealth();
         if (changed) ImageEvents.between(previous, image).forEach(history::add);
+        else ReshardingEvents.between(previous, image).forEach(history::add);
     }
 
     private void recordHealth() {

@@ -4,9 +4,11 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeProbe;
+import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.request.Deadline;
 
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,9 +42,12 @@ public final class MonitorScheduler implements AutoCloseable {
     /** The epoch and time of a group's last reconciliation attempt. */
     private record Attempt(Epoch epoch, long nanos) {}
 
+    /** A reconciliation has the same result while these versions stay the same. */
+    private record Versions(Epoch epoch, long metaEpoch, Lsn primaryApplied) {}
+
     /**
      * Reconciliation also runs periodically. An abandoned schema change can reach a group after its
-     * last reconciliation, and no request would report that.
+     * last reconciliation, and no request would report that. An idle group is skipped.
      */
     private static final Duration RECONCILE_INTERVAL = Duration.ofMinutes(1);
 
@@ -72,6 +78,7 @@ public final class MonitorScheduler implements AutoCloseable {
     private final GroupMonitorCore.Settings settings;
     private final Map<ShardGroupId, Attempt> reconciled = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Attempt> failures = new ConcurrentHashMap<>();
+    private final Map<ShardGroupId, Versions> reconciledVersions = new ConcurrentHashMap<>();
     private final Set<ShardGroupId> reconciling = ConcurrentHashMap.newKeySet();
     // Only the scheduler's thread uses these fields.
     private final NodeStateChanges nodeChanges = new NodeStateChanges();
@@ -230,7 +237,9 @@ public final class MonitorScheduler implements AutoCloseable {
                 monitors.put(group, monitor);
                 wakeUp(monitor);
             }
-            image = context.authority().awaitNewer(image, Deadline.after(RECONCILE_INTERVAL));
+            image =
+                    context.authority()
+                            .awaitLayoutChange(image, Deadline.after(RECONCILE_INTERVAL));
         }
     }
 
@@ -261,13 +270,28 @@ public final class MonitorScheduler implements AutoCloseable {
         // An alarm stays set until the running attempt and any backoff have ended.
         if (!reconciling.add(group)) return;
         boolean justFailed = isRecent(failures.get(group), status.epoch(), RECONCILE_BACKOFF);
-        if (justFailed
-                || !alarms.takeCatalogAlarm(group)
-                        && isRecent(reconciled.get(group), status.epoch(), RECONCILE_INTERVAL)) {
+        if (justFailed || !alarms.takeCatalogAlarm(group) && !isDue(group, status.epoch())) {
             reconciling.remove(group);
             return;
         }
         threads.execute(() -> reconcile(group, status.epoch()));
+    }
+
+    private boolean isDue(ShardGroupId group, Epoch epoch) {
+        Attempt last = reconciled.get(group);
+        if (last == null) return true;
+        if (isRecent(last, epoch, RECONCILE_INTERVAL)) return false;
+        return versions(group, epoch)
+                .filter(now -> now.equals(reconciledVersions.get(group)))
+                .isEmpty();
+    }
+
+    private Optional<Versions> versions(ShardGroupId group, Epoch epoch) {
+        ClusterImage image = context.authority().image();
+        return context.health()
+                .node(image.group(group).primary().uri())
+                .map(NodeStatus::report)
+                .map(report -> new Versions(epoch, image.metaEpoch(), report.committedLsn()));
     }
 
     private static boolean isRecent(@Nullable Attempt last, Epoch epoch, Duration within) {
@@ -278,7 +302,9 @@ public final class MonitorScheduler implements AutoCloseable {
 
     private void reconcile(ShardGroupId group, Epoch epoch) {
         try {
+            Optional<Versions> before = versions(group, epoch);
             reconciler.accept(group);
+            before.ifPresent(versions -> reconciledVersions.put(group, versions));
             reconciled.put(group, new Attempt(epoch, System.nanoTime()));
             failures.remove(group);
         } catch (RuntimeException failed) {

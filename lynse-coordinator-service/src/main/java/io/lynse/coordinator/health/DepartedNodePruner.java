@@ -49,7 +49,7 @@ public final class DepartedNodePruner implements AutoCloseable {
         shards.removeIf(departed);
         health.removeNodesIf(departed);
         pruned = now;
-        authority.awaitNewer(now, Deadline.after(IDLE_WAIT));
+        authority.awaitLayoutChange(now, Deadline.after(IDLE_WAIT));
     }
 
     /**

@@ -25,6 +25,14 @@ public interface MetadataAuthority extends AutoCloseable {
     ClusterImage awaitNewer(ClusterImage known, Deadline deadline);
 
     /**
+     * Like {@link #awaitNewer}, but may keep waiting while the image has {@linkplain
+     * ClusterImage#hasSameLayout the same layout}.
+     */
+    default ClusterImage awaitLayoutChange(ClusterImage known, Deadline deadline) {
+        return awaitNewer(known, deadline);
+    }
+
+    /**
      * Waits for any change, including lease and coordinator changes, which do not increase the meta
      * epoch.
      *

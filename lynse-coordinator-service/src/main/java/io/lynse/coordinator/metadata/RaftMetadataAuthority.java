@@ -53,6 +53,12 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private static final int CACHE_THROTTLE_FACTOR = 4;
 
     /**
+     * The pause between cache writes, unless the layout changes. A write encodes every collection,
+     * so this pause keeps the cost per second independent of their number.
+     */
+    private static final Duration CACHE_PAUSE_PER_COLLECTION = Duration.ofMillis(2);
+
+    /**
      * How long a proposal waits for the watch to deliver its change before it reads the image
      * instead.
      */
@@ -79,6 +85,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private final Condition changed = lock.newCondition();
     // Not signalled by lease renewals and announcements, which occur several times per second.
     private final Condition epochRaised = lock.newCondition();
+    private final Condition layoutChanged = lock.newCondition();
     private final QuorumMonitor owners;
     private final RollbackDetector rollback;
     private volatile ImageFollower followed;
@@ -141,6 +148,11 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     public ClusterImage awaitNewer(ClusterImage known, Deadline deadline) {
         return await(epochRaised, now -> now.image().metaEpoch() > known.metaEpoch(), deadline)
                 .image();
+    }
+
+    @Override
+    public ClusterImage awaitLayoutChange(ClusterImage known, Deadline deadline) {
+        return await(layoutChanged, now -> !now.image().hasSameLayout(known), deadline).image();
     }
 
     @Override
@@ -415,6 +427,7 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
             ImageFollower next = step.apply(followed);
             if (next != followed) {
                 if (next.image().metaEpoch() > image().metaEpoch()) epochRaised.signalAll();
+                if (!next.image().hasSameLayout(image())) layoutChanged.signalAll();
                 followed = next;
                 changed.signalAll();
             }
@@ -434,9 +447,13 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                     epochRaised,
                     now -> now.image().metaEpoch() > cachedEpoch,
                     Deadline.after(WATCH_TIMEOUT));
+            ClusterImage written = image();
             long start = System.nanoTime();
             writeCache();
             sleepNanos((System.nanoTime() - start) * CACHE_THROTTLE_FACTOR);
+            Duration pause = CACHE_PAUSE_PER_COLLECTION.multipliedBy(written.collections().size());
+            if (!closed && cachedEpoch >= written.metaEpoch())
+                awaitLayoutChange(written, Deadline.after(pause));
         }
     }
 

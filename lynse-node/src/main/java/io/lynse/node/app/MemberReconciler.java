@@ -67,7 +67,7 @@ final class MemberReconciler implements AutoCloseable {
         try {
             reconcile(image);
         } finally {
-            var _ = authority.awaitNewer(image, Deadline.after(RETRY_INTERVAL));
+            var _ = authority.awaitLayoutChange(image, Deadline.after(RETRY_INTERVAL));
         }
     }
 

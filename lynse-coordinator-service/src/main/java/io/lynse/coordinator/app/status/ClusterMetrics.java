@@ -124,7 +124,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private void watchMetadata(MeterRegistry registry, ClusterImage first) {
         ClusterImage image = first;
         while (!Thread.currentThread().isInterrupted()) {
-            image = authority.awaitNewer(image, Deadline.after(POLL_TIMEOUT));
+            image = authority.awaitLayoutChange(image, Deadline.after(POLL_TIMEOUT));
             bindGroups(registry, image);
         }
     }
