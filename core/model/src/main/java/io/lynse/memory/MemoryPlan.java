@@ -220,6 +220,11 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
         return Math.clamp(heapBytes / 4 / connectionsMax, 16 << 10, 64 << 10);
     }
 
+    /** Returns the limit of open collections. Each takes about 100 KiB of heap outside the pool. */
+    public int openCollectionsMax() {
+        return Math.clamp(heapBytes / (2 * MIB), 64, 16_384);
+    }
+
     /** Returns the size above which a file may not stay in the page cache. */
     public long pageCachedFileBytesMax() {
         return machineBytes / 32;

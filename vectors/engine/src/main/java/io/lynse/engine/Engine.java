@@ -353,6 +353,14 @@ public final class Engine implements AutoCloseable {
         return store == null ? 0 : store.dataset(VectorDataset.class).catalog().largestId();
     }
 
+    /**
+     * Returns an LSN that grows after each change of a collection's rows, and possibly at a
+     * restart. Does not open the collection.
+     */
+    public Lsn changedLsn(CollectionId id) {
+        return dataset().collections.get(id).applied();
+    }
+
     public InFlightWrites inFlightWrites() {
         return inFlightWrites;
     }

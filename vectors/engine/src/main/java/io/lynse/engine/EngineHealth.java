@@ -138,6 +138,18 @@ public final class EngineHealth {
         return replica.corruptCollections();
     }
 
+    /** Returns the collections that are open or have failed, without the hidden ones for blobs. */
+    public List<CollectionId> openCollections() {
+        VectorDataset dataset = datasetIfOpen();
+        if (dataset == null) return List.of();
+        return dataset.catalog().generations().stream().map(info -> info.id()).toList();
+    }
+
+    /** Returns the number of collections that all engines of the process keep open together. */
+    public int openCollectionsMax() {
+        return io.lynse.memory.MemoryPlan.ofThisProcess().openCollectionsMax();
+    }
+
     /** Returns the use of each memory budget for indexes in the whole process, by metric label. */
     public Map<String, BudgetUsage> indexMemory() {
         return Map.of(
