@@ -14,7 +14,9 @@ import io.lynse.maintenance.retention.LogDeployment;
 import io.lynse.maintenance.retention.SettingsReport;
 import io.lynse.maintenance.retention.SettingsSurvey;
 import io.lynse.maintenance.retention.SettingsSurvey.NodeRegistry;
+import io.lynse.memory.IdentityMemo;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -63,6 +66,8 @@ public final class ClusterLogDeployment implements LogDeployment {
     private final ClusterLogBackend backend;
     private final RestoreService restores;
     private final boolean startedRestoring;
+    private final IdentityMemo<Map<String, CollectionImage>, Boolean> needsExpiryClock =
+            new IdentityMemo<>(ClusterLogDeployment::needsExpiryClock);
     private volatile SeenNodes seen = new SeenNodes(List.of());
     private volatile Deadline nextRecord = Deadline.after(Duration.ZERO);
 
@@ -161,9 +166,13 @@ public final class ClusterLogDeployment implements LogDeployment {
     @Override
     public boolean expiresRows() {
         return !restores.isRestoringCluster()
-                && authority.image().collections().values().stream()
-                        .map(collection -> collection.properties().values())
-                        .anyMatch(CollectionProperties::needExpiryClock);
+                && needsExpiryClock.get(authority.image().collections());
+    }
+
+    private static boolean needsExpiryClock(Map<String, CollectionImage> collections) {
+        return collections.values().stream()
+                .map(collection -> collection.properties().values())
+                .anyMatch(CollectionProperties::needExpiryClock);
     }
 
     /** A cluster without events, expiring rows or log settings records nothing. */

@@ -15,6 +15,7 @@ import io.lynse.maintenance.retention.LogSettingsService;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
+import io.lynse.memory.IdentityMemo;
 import io.lynse.model.collection.CollectionProperties;
 import io.lynse.shard.database.StandaloneLogBackend;
 import io.lynse.shard.database.StandaloneLogDeployment;
@@ -48,6 +49,7 @@ class ShardNodeStreams {
             StandaloneRestore restore,
             CredentialFiles credentials,
             LogApiSettings logs) {
+        var needsExpiryClock = new IdentityMemo<>(ShardNodeStreams::needsExpiryClock);
         return new LogSettingsService(
                 new StandaloneLogDeployment(
                         member.membership(),
@@ -57,7 +59,7 @@ class ShardNodeStreams {
                         logs.retention(),
                         () ->
                                 restore.progress().isEmpty()
-                                        && needsExpiryClock(member.engine().catalog())),
+                                        && needsExpiryClock.get(member.engine().catalog())),
                 "this node",
                 logs,
                 credentials::status,
@@ -65,8 +67,7 @@ class ShardNodeStreams {
     }
 
     private static boolean needsExpiryClock(Catalog catalog) {
-        return catalog.databases().stream()
-                .flatMap(database -> catalog.collections(database).stream())
+        return catalog.collections().stream()
                 .map(collection -> catalog.properties(collection.id()).values())
                 .anyMatch(CollectionProperties::needExpiryClock);
     }

@@ -6,6 +6,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.read.PurgeScan;
 import io.lynse.error.LynseException;
+import io.lynse.memory.IdentityMemo;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.change.RowChange;
@@ -56,6 +57,8 @@ public final class VectorPurger implements AutoCloseable {
     private final TaskGroup tasks;
     private final Map<CollectionId, PurgeScan> scans = new HashMap<>();
     private final Set<CollectionId> failing = new HashSet<>();
+    private final IdentityMemo<Catalog, List<CollectionInfo>> pending =
+            new IdentityMemo<>(VectorPurger::findPending);
     private volatile boolean closed;
 
     private VectorPurger(
@@ -98,12 +101,11 @@ public final class VectorPurger implements AutoCloseable {
         scans.keySet().removeIf(id -> catalog.byId(id).isEmpty());
         failing.removeIf(id -> catalog.byId(id).isEmpty());
         boolean advanced = false;
-        for (CollectionInfo collection : catalog.generations()) {
+        for (CollectionInfo collection : pending.get(catalog)) {
+            if (closed) break;
             CollectionId id = collection.id();
-            var removed = RemovedVectors.unpurged(catalog.properties(id));
-            if (closed || removed.isEmpty() || !catalog.access(id).acceptsWrites()) continue;
             try {
-                step(collection, removed, fence);
+                step(collection, RemovedVectors.unpurged(catalog.properties(id)), fence);
                 failing.remove(id);
                 advanced = true;
             } catch (LynseException | UncheckedIOException failure) {
@@ -115,6 +117,13 @@ public final class VectorPurger implements AutoCloseable {
             }
         }
         return advanced;
+    }
+
+    private static List<CollectionInfo> findPending(Catalog catalog) {
+        return catalog.generations().stream()
+                .filter(each -> !RemovedVectors.unpurged(catalog.properties(each.id())).isEmpty())
+                .filter(each -> catalog.access(each.id()).acceptsWrites())
+                .toList();
     }
 
     private void step(CollectionInfo collection, RemovedVectors removed, @Nullable Fence fence) {
