@@ -65,6 +65,7 @@ import io.lynse.http.backup.BackupRoutes;
 import io.lynse.http.erasure.ErasureRoutes;
 import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
+import io.lynse.maintenance.compaction.CollectionSurvey;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
 import io.lynse.maintenance.erasure.ErasureTarget;
@@ -333,6 +334,7 @@ public class CoordinatorNode {
     @Bean(initMethod = "start")
     CompactionLoop compactionLoop(
             @Qualifier("backend") Backend backend,
+            CollectionSurvey survey,
             LeaseElector lease,
             SnapshotService snapshots,
             LogSettingsService settings,
@@ -342,9 +344,11 @@ public class CoordinatorNode {
                 backend.catalog(),
                 backend.reads(),
                 backend.maintenance(),
+                survey,
                 new RowExpiry(
                         backend.catalog(),
                         backend.filters(),
+                        survey,
                         settings::rowExpiryTime,
                         InstantSource.system(),
                         registry),

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.coordinator.collection.UnknownShardMonitor;
@@ -16,7 +17,6 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
-import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.IndexInventory;
 import io.lynse.http.inventory.IndexListController;
 import io.lynse.http.inventory.InventoryController;

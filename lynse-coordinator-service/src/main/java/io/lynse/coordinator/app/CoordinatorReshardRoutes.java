@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.coordinator.app.controller.ReshardController;
 import io.lynse.coordinator.app.status.ReshardingMetrics;
 import io.lynse.coordinator.collection.UnknownShardMonitor;
@@ -15,7 +16,6 @@ import io.lynse.coordinator.reshard.ReshardingService;
 import io.lynse.coordinator.reshard.RowCounts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.http.inventory.CollectionInventory;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Configuration;
 class CoordinatorReshardRoutes {
     @Bean
     ReshardingOverview reshardingOverview(ReshardingLoop loop, CollectionInventory inventory) {
-        return new ReshardingOverview(loop::status, new RowCounts(inventory));
+        return new ReshardingOverview(loop::status, new RowCounts(inventory::list));
     }
 
     @Bean(initMethod = "start")

@@ -1,15 +1,19 @@
 package io.lynse.coordinator.database;
 
+import io.lynse.backend.status.CollectionInventory;
+import io.lynse.backend.status.CollectionOverview;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.search.GroupParts;
 import io.lynse.coordinator.shardclient.data.GroupFence;
+import io.lynse.coordinator.shardclient.data.ReadFence;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.inventory.CollectionInventory;
-import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.http.inventory.IndexInventory;
+import io.lynse.maintenance.compaction.CollectionSurvey;
+import io.lynse.maintenance.compaction.CollectionSurvey.LastChange;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionId;
@@ -21,14 +25,18 @@ import io.lynse.model.request.ReadContext;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
 
 /** Lists the collections in the metadata, and calls their shard groups in parallel. */
-public final class ClusterInventory implements CollectionInventory, IndexInventory {
+public final class ClusterInventory
+        implements CollectionInventory, IndexInventory, CollectionSurvey {
     private static final AttemptTimeouts TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(3));
 
     private final MetadataAuthority authority;
@@ -40,21 +48,58 @@ public final class ClusterInventory implements CollectionInventory, IndexInvento
     }
 
     @Override
-    public List<CollectionOverview> list(Deadline deadline) {
-        Collection<CollectionImage> collections = authority.image().visibleCollections();
-        List<ShardGroupId> ids =
-                collections.stream()
-                        .flatMap(collection -> collection.table().groups().stream())
-                        .distinct()
-                        .toList();
-        var results = groups.inParallel(ids, group -> readParts(group, deadline));
-        var reports = new HashMap<ShardGroupId, Map<CollectionId, CollectionPart>>();
-        for (int i = 0; i < ids.size(); i++) {
-            if (results.get(i) instanceof GroupCalls.Result.Done(var parts)) {
-                reports.put(ids.get(i), parts);
-            }
+    public List<CollectionInfo> collections() {
+        return authority.image().visibleCollections().stream().map(CollectionImage::info).toList();
+    }
+
+    @Override
+    public List<CollectionOverview> describe(List<CollectionInfo> collections, Deadline deadline) {
+        List<CollectionImage> current = lookUp(collections);
+        var reports = callGroups(current, (group, ids) -> readParts(group, ids, deadline));
+        return current.stream().map(collection -> overview(collection, reports)).toList();
+    }
+
+    @Override
+    public List<CollectionInfo> unready(List<CollectionInfo> collections, Deadline deadline) {
+        List<CollectionImage> current = lookUp(collections);
+        return selectReported(
+                current,
+                callGroups(current, (group, _) -> readUnready(group, deadline)),
+                /* ifUnavailable= */ true);
+    }
+
+    @Override
+    public List<CollectionInfo> withDeletedRows(
+            List<CollectionInfo> collections, Deadline deadline) {
+        List<CollectionImage> current = lookUp(collections);
+        GroupCalls.ReadAttempt<Set<CollectionId>> list =
+                (node, fence, attempt) ->
+                        node.collectionsWithTombstones(groupFence(fence), attempt);
+        return selectReported(
+                current,
+                callGroups(current, (group, _) -> read(group, deadline, list)),
+                /* ifUnavailable= */ false);
+    }
+
+    @Override
+    public Map<CollectionId, List<LastChange>> lastChanges(
+            List<CollectionInfo> collections, Deadline deadline) {
+        List<CollectionImage> current = lookUp(collections);
+        var reports = callGroups(current, (group, ids) -> readLastChanges(group, ids, deadline));
+        var changes = new HashMap<CollectionId, List<LastChange>>();
+        for (CollectionImage collection : current) {
+            List<ShardGroupId> shards = collection.table().groups();
+            List<LastChange> reported =
+                    shards.stream()
+                            .map(
+                                    group ->
+                                            reports.getOrDefault(group, Map.of())
+                                                    .get(collection.id()))
+                            .filter(Objects::nonNull)
+                            .toList();
+            if (reported.size() == shards.size()) changes.put(collection.id(), reported);
         }
-        return collections.stream().map(collection -> overview(collection, reports)).toList();
+        return changes;
     }
 
     @Override
@@ -64,16 +109,10 @@ public final class ClusterInventory implements CollectionInventory, IndexInvento
             throw new LynseException(
                     new LynseError.NotFound("collection", info.name().collection()));
         List<ShardGroupId> ids = collection.table().groups();
-        var context =
-                new ReadContext(
-                        ReadContext.Consistency.DEFAULT,
-                        ReadContext.From.PRIMARY,
-                        /* allowsPartial= */ true);
+
         GroupCalls.ReadAttempt<List<IndexSummary>> describe =
                 (node, fence, attempt) -> node.indexes(fence, collection.id(), attempt);
-        var results =
-                groups.inParallel(
-                        ids, group -> groups.read(group, TIMEOUTS, context, deadline, describe));
+        var results = groups.inParallel(ids, group -> read(group, deadline, describe));
         var reports = new LinkedHashMap<String, List<IndexSummary>>();
         for (int i = 0; i < ids.size(); i++) {
             reports.put(
@@ -85,7 +124,92 @@ public final class ClusterInventory implements CollectionInventory, IndexInvento
         return reports;
     }
 
-    private Map<CollectionId, CollectionPart> readParts(ShardGroupId group, Deadline deadline) {
+    private List<CollectionImage> lookUp(List<CollectionInfo> collections) {
+        ClusterImage image = authority.image();
+        return collections.stream()
+                .map(info -> image.collection(info.name()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Calls each group with the ids of its collections. The result omits the groups that fail. */
+    private <T> Map<ShardGroupId, T> callGroups(
+            List<CollectionImage> collections,
+            BiFunction<ShardGroupId, List<CollectionId>, T> call) {
+        var idsByGroup = new HashMap<ShardGroupId, List<CollectionId>>();
+        for (CollectionImage collection : collections) {
+            for (ShardGroupId group : collection.table().groups())
+                idsByGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(collection.id());
+        }
+        var requests = List.copyOf(idsByGroup.entrySet());
+        List<GroupCalls.Result<T>> results =
+                groups.inParallel(requests, each -> call.apply(each.getKey(), each.getValue()));
+        var reports = new HashMap<ShardGroupId, T>();
+        for (int i = 0; i < requests.size(); i++) {
+            if (results.get(i) instanceof GroupCalls.Result.Done(var report))
+                reports.put(requests.get(i).getKey(), report);
+        }
+        return reports;
+    }
+
+    /** Selects the collections that any of their groups has reported. */
+    private static List<CollectionInfo> selectReported(
+            List<CollectionImage> collections,
+            Map<ShardGroupId, Set<CollectionId>> reports,
+            boolean ifUnavailable) {
+        var selected = new ArrayList<CollectionInfo>();
+        for (CollectionImage each : collections) {
+            boolean reported =
+                    each.table().groups().stream()
+                            .map(reports::get)
+                            .anyMatch(ids -> ids == null ? ifUnavailable : ids.contains(each.id()));
+            if (reported) selected.add(each.info());
+        }
+        return selected;
+    }
+
+    /** Also calls the replicas, because each member builds its own indexes. */
+    private Set<CollectionId> readUnready(ShardGroupId group, Deadline deadline) {
+        GroupCalls.ReadAttempt<Set<CollectionId>> list =
+                (node, fence, attempt) ->
+                        node.unreadyCollections(groupFence(fence), authority.image(), attempt);
+        var unready = new HashSet<>(read(group, deadline, list));
+        for (var result : groups.readFromReplicas(group, deadline, list)) {
+            if (result instanceof GroupCalls.Result.Done(var ids)) unready.addAll(ids);
+        }
+        return unready;
+    }
+
+    private Map<CollectionId, LastChange> readLastChanges(
+            ShardGroupId group, List<CollectionId> ids, Deadline deadline) {
+        return read(
+                group,
+                deadline,
+                (node, fence, attempt) -> {
+                    var changes = new HashMap<CollectionId, LastChange>();
+                    node.changedLsns(groupFence(fence), ids, attempt)
+                            .forEach(
+                                    (id, lsn) ->
+                                            changes.put(id, new LastChange(fence.epoch(), lsn)));
+                    return changes;
+                });
+    }
+
+    private <T> T read(ShardGroupId group, Deadline deadline, GroupCalls.ReadAttempt<T> attempt) {
+        var context =
+                new ReadContext(
+                        ReadContext.Consistency.DEFAULT,
+                        ReadContext.From.PRIMARY,
+                        /* allowsPartial= */ true);
+        return groups.read(group, TIMEOUTS, context, deadline, attempt);
+    }
+
+    private static GroupFence groupFence(ReadFence fence) {
+        return new GroupFence(fence.group(), fence.epoch());
+    }
+
+    private Map<CollectionId, CollectionPart> readParts(
+            ShardGroupId group, List<CollectionId> ids, Deadline deadline) {
         return GroupParts.read(
                 groups,
                 group,
@@ -93,8 +217,7 @@ public final class ClusterInventory implements CollectionInventory, IndexInvento
                 /* allowsPartial= */ true,
                 deadline,
                 (node, fence, attempt) ->
-                        node.collectionParts(
-                                new GroupFence(group, fence.epoch()), authority.image(), attempt));
+                        node.collectionParts(groupFence(fence), ids, authority.image(), attempt));
     }
 
     private static CollectionOverview overview(

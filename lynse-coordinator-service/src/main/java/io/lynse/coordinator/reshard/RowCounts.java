@@ -2,17 +2,17 @@ package io.lynse.coordinator.reshard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-import io.lynse.http.inventory.CollectionInventory;
-import io.lynse.http.inventory.CollectionOverview;
+import io.lynse.backend.status.CollectionOverview;
 import io.lynse.model.collection.CollectionId;
-import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Caches the number of rows of all collections. A refresh costs one call to each group, however
@@ -26,7 +26,7 @@ public final class RowCounts {
 
     private record Refresh(CountDownLatch done, Deadline waitEnd, Deadline next) {}
 
-    private final CollectionInventory inventory;
+    private final Function<Deadline, List<CollectionOverview>> inventory;
     private volatile Map<CollectionId, Long> rows = Map.of();
 
     @GuardedBy("this")
@@ -36,7 +36,7 @@ public final class RowCounts {
                     Deadline.after(Duration.ZERO),
                     Deadline.after(Duration.ZERO));
 
-    public RowCounts(CollectionInventory inventory) {
+    public RowCounts(Function<Deadline, List<CollectionOverview>> inventory) {
         this.inventory = inventory;
     }
 
@@ -75,11 +75,9 @@ public final class RowCounts {
     private void read(Refresh refresh) {
         try {
             var counted = new HashMap<CollectionId, Long>();
-            for (CollectionOverview each : inventory.list(refresh.next())) {
-                if (each.parts().size() < each.groups().size()) continue;
-                counted.put(
-                        each.info().id(),
-                        each.parts().values().stream().mapToLong(CollectionPart::rows).sum());
+            for (CollectionOverview each : inventory.apply(refresh.next())) {
+                each.storedRows()
+                        .ifPresent(stored -> counted.put(each.info().generation(), stored));
             }
             rows = counted;
         } finally {

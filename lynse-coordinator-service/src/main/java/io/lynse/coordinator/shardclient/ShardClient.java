@@ -112,6 +112,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Client for one shard node or hosted member. It uses gRPC, or HTTP while a shard node's gRPC port
@@ -451,7 +453,8 @@ public final class ShardClient {
     }
 
     public GroupCatalog listCollections(GroupFence fence, Deadline deadline) {
-        ListCollectionsReply reply = collectionsReply(fence, deadline);
+        ListCollectionsReply reply =
+                collectionsReply(fence, ListCollectionsRequest.newBuilder(), deadline);
         List<CollectionInfo> collections =
                 reply.getCollectionsList().stream()
                         .map(state -> calls.decode(state, Wire::stats).info())
@@ -533,13 +536,13 @@ public final class ShardClient {
                 reply.getIndexesList(), all -> all.stream().map(IndexWire::summary).toList());
     }
 
-    /** Returns the size and the index state of each collection that is available on the node. */
+    /**
+     * Returns the size and the index state of each of the collections that is available on the
+     * node.
+     */
     public Map<CollectionId, CollectionPart> collectionParts(
-            GroupFence fence, ClusterImage image, Deadline deadline) {
-        ListCollectionsReply reply = collectionsReply(fence, deadline);
-        if (reply.hasDeclarationsHash()
-                && declarations.update(image, fence.group(), reply.getDeclarationsHash(), deadline))
-            reply = collectionsReply(fence, deadline);
+            GroupFence fence, List<CollectionId> ids, ClusterImage image, Deadline deadline) {
+        ListCollectionsReply reply = listWithDeclarations(fence, listingOf(ids), image, deadline);
         var parts = new HashMap<CollectionId, CollectionPart>();
         for (CollectionState state : reply.getCollectionsList()) {
             if (calls.decode(state.getAccess(), ReshardWire::access).mode()
@@ -548,6 +551,69 @@ public final class ShardClient {
                     .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
         }
         return parts;
+    }
+
+    /**
+     * Returns the collections that are unavailable or {@linkplain CollectionPart#isUnready
+     * unready}.
+     */
+    public Set<CollectionId> unreadyCollections(
+            GroupFence fence, ClusterImage image, Deadline deadline) {
+        var request = ListCollectionsRequest.newBuilder().setOnlyUnready(true);
+        return idsOf(
+                listWithDeclarations(fence, request, image, deadline),
+                state -> IndexWire.part(state).map(CollectionPart::isUnready).orElse(true));
+    }
+
+    public Set<CollectionId> collectionsWithTombstones(GroupFence fence, Deadline deadline) {
+        var request = ListCollectionsRequest.newBuilder().setOnlyWithTombstones(true);
+        return idsOf(
+                collectionsReply(fence, request, deadline), state -> state.getTombstones() > 0);
+    }
+
+    /**
+     * Returns the LSN of each available collection's last change. A node up to release 0.6.0
+     * reports none.
+     */
+    public Map<CollectionId, Lsn> changedLsns(
+            GroupFence fence, List<CollectionId> ids, Deadline deadline) {
+        var lsns = new HashMap<CollectionId, Lsn>();
+        for (CollectionState state :
+                collectionsReply(fence, listingOf(ids), deadline).getCollectionsList()) {
+            if (state.hasChangedLsn())
+                lsns.put(new CollectionId(state.getCollectionId()), new Lsn(state.getChangedLsn()));
+        }
+        return lsns;
+    }
+
+    private static ListCollectionsRequest.Builder listingOf(List<CollectionId> ids) {
+        return ListCollectionsRequest.newBuilder()
+                .addAllCollectionIds(ids.stream().map(CollectionId::value).toList());
+    }
+
+    /** Repeats the request's filter, which a node up to release 0.6.0 ignores. */
+    private static Set<CollectionId> idsOf(
+            ListCollectionsReply reply, Predicate<CollectionState> filter) {
+        return reply.getCollectionsList().stream()
+                .filter(filter)
+                .map(state -> new CollectionId(state.getCollectionId()))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Lists again if the node lacked index declarations, because they determine the index states.
+     */
+    private ListCollectionsReply listWithDeclarations(
+            GroupFence fence,
+            ListCollectionsRequest.Builder request,
+            ClusterImage image,
+            Deadline deadline) {
+        ListCollectionsReply reply = collectionsReply(fence, request, deadline);
+        boolean outdated =
+                reply.hasDeclarationsHash()
+                        && declarations.update(
+                                image, fence.group(), reply.getDeclarationsHash(), deadline);
+        return outdated ? collectionsReply(fence, request, deadline) : reply;
     }
 
     /** Sends the index declarations if a probe has found others on the member. Does not block. */
@@ -585,7 +651,9 @@ public final class ShardClient {
             return describe(fence.toStrongRead(), id, false, deadline);
         } catch (LynseException failed) {
             if (!(failed.error() instanceof LynseError.Sealed)) throw failed;
-            return collectionsReply(fence, deadline).getCollectionsList().stream()
+            return collectionsReply(fence, listingOf(List.of(id)), deadline)
+                    .getCollectionsList()
+                    .stream()
                     .map(state -> calls.decode(state, Wire::stats))
                     .filter(stats -> stats.info().id().equals(id))
                     .findFirst()
@@ -593,8 +661,9 @@ public final class ShardClient {
         }
     }
 
-    private ListCollectionsReply collectionsReply(GroupFence fence, Deadline deadline) {
-        var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
+    private ListCollectionsReply collectionsReply(
+            GroupFence fence, ListCollectionsRequest.Builder filters, Deadline deadline) {
+        var request = filters.setFence(fence.toMessage()).build();
         return calls.call(
                 CallErrors.Kind.READ, () -> calls.stub(deadline).listCollections(request));
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.backend.health.HealthProblem;
+import io.lynse.backend.status.CollectionOverview;
 import io.lynse.coordinator.reshard.ReshardingLoop.Status;
 import io.lynse.coordinator.reshard.ReshardingRun.Progress;
 import io.lynse.coordinator.reshard.ReshardingRun.Stage;
-import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Resharding.Phase;
 import io.lynse.model.collection.CollectionName;

@@ -19,6 +19,7 @@ import io.lynse.http.backup.BackupRoutes;
 import io.lynse.http.erasure.ErasureRoutes;
 import io.lynse.loki.LokiRoutes;
 import io.lynse.maintenance.backup.BackupSource;
+import io.lynse.maintenance.compaction.CollectionSurvey;
 import io.lynse.maintenance.compaction.CompactionLoop;
 import io.lynse.maintenance.compaction.RowExpiry;
 import io.lynse.maintenance.erasure.ErasureTarget;
@@ -284,6 +285,7 @@ public class ShardNode {
     @Bean(initMethod = "start")
     CompactionLoop compactionLoop(
             @Qualifier("backend") Backend backend,
+            CollectionSurvey survey,
             MemberRuntime member,
             SnapshotService snapshots,
             LogSettingsService settings,
@@ -293,9 +295,11 @@ public class ShardNode {
                 backend.catalog(),
                 backend.reads(),
                 backend.maintenance(),
+                survey,
                 new RowExpiry(
                         backend.catalog(),
                         backend.filters(),
+                        survey,
                         settings::rowExpiryTime,
                         InstantSource.system(),
                         registry),

@@ -1,13 +1,13 @@
 package io.lynse.shard.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.engine.Engine;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.history.EventHistory;
 import io.lynse.http.history.HistoryController;
-import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.inventory.IndexInventory;
 import io.lynse.http.inventory.IndexListController;
 import io.lynse.http.inventory.InventoryController;

@@ -1,11 +1,14 @@
 package io.lynse.shard.database;
 
+import io.lynse.backend.status.CollectionInventory;
+import io.lynse.backend.status.CollectionOverview;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.inventory.CollectionInventory;
-import io.lynse.http.inventory.CollectionOverview;
 import io.lynse.http.inventory.IndexInventory;
+import io.lynse.maintenance.compaction.CollectionSurvey;
+import io.lynse.maintenance.compaction.CollectionSurvey.LastChange;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionPart;
@@ -18,9 +21,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Lists the collections of a standalone node, as a cluster with one shard group. */
-public final class EngineInventory implements CollectionInventory, IndexInventory {
+public final class EngineInventory
+        implements CollectionInventory, IndexInventory, CollectionSurvey {
     private static final String GROUP = BucketLayout.STANDALONE_GROUP.value();
 
     private final Engine engine;
@@ -30,9 +36,14 @@ public final class EngineInventory implements CollectionInventory, IndexInventor
     }
 
     @Override
-    public List<CollectionOverview> list(Deadline deadline) {
+    public List<CollectionInfo> collections() {
+        return engine.catalog().collections();
+    }
+
+    @Override
+    public List<CollectionOverview> describe(List<CollectionInfo> collections, Deadline deadline) {
         var overviews = new ArrayList<CollectionOverview>();
-        for (CollectionInfo info : engine.catalog().collections()) {
+        for (CollectionInfo info : collections) {
             var parts = new HashMap<String, CollectionPart>();
             try {
                 parts.put(GROUP, part(engine, info.id()));
@@ -44,6 +55,43 @@ public final class EngineInventory implements CollectionInventory, IndexInventor
             overviews.add(new CollectionOverview(info, List.of(GROUP), parts));
         }
         return overviews;
+    }
+
+    @Override
+    public List<CollectionInfo> unready(List<CollectionInfo> collections, Deadline deadline) {
+        return collections.stream()
+                .filter(info -> ifAvailable(() -> part(engine, info.id()).isUnready()).orElse(true))
+                .toList();
+    }
+
+    @Override
+    public List<CollectionInfo> withDeletedRows(
+            List<CollectionInfo> collections, Deadline deadline) {
+        return collections.stream()
+                .filter(
+                        info ->
+                                ifAvailable(() -> engine.stats(info.id(), false).tombstones() > 0)
+                                        .orElse(false))
+                .toList();
+    }
+
+    @Override
+    public Map<CollectionId, List<LastChange>> lastChanges(
+            List<CollectionInfo> collections, Deadline deadline) {
+        var changes = new HashMap<CollectionId, List<LastChange>>();
+        for (CollectionInfo info : collections) {
+            ifAvailable(() -> new LastChange(Epoch.NONE, engine.changedLsn(info.id())))
+                    .ifPresent(change -> changes.put(info.id(), List.of(change)));
+        }
+        return changes;
+    }
+
+    private static <T> Optional<T> ifAvailable(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (LynseException droppedOrUnavailable) {
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class LogParameters {
         return value(name) != null;
     }
 
-    String text(String name, String defaultValue) {
+    public String text(String name, String defaultValue) {
         return switch (value(name)) {
             case null -> defaultValue;
             case String text -> text;
@@ -180,7 +180,7 @@ public final class LogParameters {
                 name + " must be an integer of at least " + min + ": " + abridged(text));
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         Object value = value(name);
         if (value == null) return false;
         return switch (value.toString()) {

@@ -9,6 +9,8 @@ import io.lynse.backend.FilterOperations;
 import io.lynse.backend.MaintenanceOperations;
 import io.lynse.backend.MaintenanceOperations.StoragePath;
 import io.lynse.backend.ReadOperations;
+import io.lynse.backend.status.CollectionInventory;
+import io.lynse.backend.status.CollectionOverview;
 import io.lynse.embeddings.EmbeddingOptions;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -42,6 +44,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +56,9 @@ final class CollectionController {
 
     /** LynseDB's storage chunk size. It is only reported to clients. */
     private static final int CHUNK_SIZE = 100_000;
+
+    /** Fewer collections are counted separately, because an inventory also calls the replicas. */
+    private static final int INVENTORY_COLLECTIONS_MIN = 16;
 
     private static final String AUTO_COMPACT = CollectionProperties.AUTO_COMPACT;
 
@@ -83,6 +89,7 @@ final class CollectionController {
     private final MaintenanceOperations maintenance;
     private final FilterOperations filters;
     private final Embedder embedder;
+    private final @Nullable CollectionInventory inventory;
 
     CollectionController(
             RouteContext context,
@@ -90,13 +97,15 @@ final class CollectionController {
             ReadOperations reads,
             MaintenanceOperations maintenance,
             FilterOperations filters,
-            Embedder embedder) {
+            Embedder embedder,
+            @Nullable CollectionInventory inventory) {
         this.filters = filters;
         this.context = context;
         this.catalog = catalog;
         this.reads = reads;
         this.maintenance = maintenance;
         this.embedder = embedder;
+        this.inventory = inventory;
     }
 
     @PostMapping("/required_collection")
@@ -359,18 +368,18 @@ final class CollectionController {
     Envelope details(JsonObject body, Deadline deadline) {
         String database = databaseParameter(body);
         var details = new TreeMap<String, @Nullable Object>();
-        for (CollectionInfo info : catalog.listCollections(database)) {
+        List<CollectionInfo> collections = catalog.listCollections(database);
+        Map<CollectionName, Long> counted = countTogether(collections, deadline);
+        for (CollectionInfo info : collections) {
             var detail = new TreeMap<String, @Nullable Object>();
             detail.put("name", info.name().collection());
             detail.put("dim", info.dimension());
             detail.put("dtypes", info.elementType().text());
             try {
-                detail.put(
-                        "shape",
-                        List.of(
-                                reads.stats(info.name(), false, ReadContext.defaults(), deadline)
-                                        .rows(),
-                                info.dimension()));
+                Long rows = counted.get(info.name());
+                if (rows == null)
+                    rows = reads.stats(info.name(), false, ReadContext.defaults(), deadline).rows();
+                detail.put("shape", List.of(rows, info.dimension()));
             } catch (LynseException failed) {
                 // A collection with corrupt files must not prevent the others from being listed.
                 if (!(failed.error() instanceof LynseError.Unavailable(String reason, _, _))) {
@@ -383,6 +392,16 @@ final class CollectionController {
             details.put(info.name().collection(), detail);
         }
         return Envelope.ofDatabase(database).with("collections", details);
+    }
+
+    /** Returns the stored rows of the collections that one inventory could count. */
+    private Map<CollectionName, Long> countTogether(
+            List<CollectionInfo> collections, Deadline deadline) {
+        if (inventory == null || collections.size() < INVENTORY_COLLECTIONS_MIN) return Map.of();
+        var counts = new HashMap<CollectionName, Long>();
+        for (CollectionOverview each : inventory.describe(collections, deadline))
+            each.storedRows().ifPresent(rows -> counts.put(each.info().name(), rows));
+        return counts;
     }
 
     private static String databaseParameter(JsonObject body) {

@@ -1,12 +1,14 @@
 package io.lynse.http.route;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.embeddings.TextVectors;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.http.scope.ScopedBeans;
 import io.lynse.model.text.Embedder;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -35,14 +37,18 @@ public class Routes {
 
     @Bean
     CollectionController collectionController(
-            RouteContext routeContext, Backend backend, Embedder embedder) {
+            RouteContext routeContext,
+            Backend backend,
+            Embedder embedder,
+            ObjectProvider<CollectionInventory> inventory) {
         return new CollectionController(
                 routeContext,
                 backend.catalog(),
                 backend.reads(),
                 backend.maintenance(),
                 backend.filters(),
-                embedder);
+                embedder,
+                inventory.getIfAvailable());
     }
 
     @Bean

@@ -97,8 +97,17 @@ Status:
       json: {data: {name: string, roles: [string], limited: boolean, has_streams: boolean, has_databases: boolean}}
     GET /api/v1/collections:
       summary: List all collections with their sizes and index states
+      query:
+        database~: {type: string, description: The exact name of the database.}
+        name~: {type: string, description: The exact name of the collection.}
+        filter~: {type: string, description: "Words that must all occur in the full name, the description or the index mode."}
+        unready~: {type: boolean, description: "Selects the collections that are unavailable, or whose index is being built or has a problem."}
+        offset: {type: integer, minimum: 0, default: 0}
+        limit~: {type: integer, minimum: 0}
       json:
         data:
+          matching: integer
+          total: integer
           collections:
             - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
                vector_bytes: integer|null, index_mode: string, index_state: string|null, unindexed_rows: integer|null, index_problem: string|null,

@@ -11,7 +11,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 
 import io.lynse.backend.Backend;
-import io.lynse.http.inventory.CollectionInventory;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Trait;

@@ -1,12 +1,12 @@
 package io.lynse.qdrant.server;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.embeddings.TextVectors;
 import io.lynse.http.app.HealthChecks;
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.snapshot.SnapshotFiles;

@@ -1,8 +1,9 @@
 package io.lynse.qdrant.service;
 
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.inventory.CollectionInventory;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.qdrant.collection.Schemas;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.QdrantErrors;
@@ -31,10 +32,9 @@ public final class ClusterInfo {
 
     public CollectionClusterInfoResponse describe(CollectionClusterInfoRequest request, Call call) {
         // Loading the schema resolves an alias, and checks the scope of the caller's key.
-        String name = schemas.load(request.getCollectionName(), call).name().collection();
+        CollectionName name = schemas.load(request.getCollectionName(), call).name();
         CollectionSize size =
-                CollectionSize.list(inventory, call.database(), call.deadline()).stream()
-                        .filter(collection -> collection.name().equals(name))
+                CollectionSize.list(inventory, name::equals, call.deadline()).stream()
                         .findFirst()
                         .orElseThrow(
                                 () -> QdrantErrors.missingCollection(request.getCollectionName()));
@@ -49,7 +49,7 @@ public final class ClusterInfo {
                 throw new LynseException(
                         new LynseError.Unavailable(
                                 "shard group %s did not report the size of the collection '%s'"
-                                        .formatted(shard.group(), name),
+                                        .formatted(shard.group(), name.collection()),
                                 RETRY_AFTER));
             }
             response.addLocalShardsBuilder()

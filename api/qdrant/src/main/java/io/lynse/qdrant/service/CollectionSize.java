@@ -1,7 +1,9 @@
 package io.lynse.qdrant.service;
 
-import io.lynse.http.inventory.CollectionInventory;
-import io.lynse.http.inventory.CollectionOverview;
+import io.lynse.backend.status.CollectionInventory;
+import io.lynse.backend.status.CollectionOverview;
+import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.request.Deadline;
 
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The points of a collection in each of its shard groups. A shard's id is its position. */
 record CollectionSize(String name, List<Shard> shards) {
@@ -20,11 +23,14 @@ record CollectionSize(String name, List<Shard> shards) {
      */
     record Shard(String group, @Nullable Long points) {}
 
-    /** Returns the collections of a database, sorted by name. Ignores the caller's scope. */
+    /** Returns the selected collections, sorted by name. Ignores the caller's scope. */
     static List<CollectionSize> list(
-            CollectionInventory inventory, String database, Deadline deadline) {
-        return inventory.list(deadline).stream()
-                .filter(overview -> overview.info().name().database().equals(database))
+            CollectionInventory inventory, Predicate<CollectionName> selected, Deadline deadline) {
+        List<CollectionInfo> collections =
+                inventory.collections().stream()
+                        .filter(info -> selected.test(info.name()))
+                        .toList();
+        return inventory.describe(collections, deadline).stream()
                 .map(CollectionSize::of)
                 .sorted(Comparator.comparing(CollectionSize::name))
                 .toList();

@@ -1,9 +1,9 @@
 package io.lynse.qdrant.service;
 
 import io.lynse.backend.CatalogOperations;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.inventory.CollectionInventory;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Trait;
 import io.lynse.qdrant.model.Call;
@@ -187,6 +187,8 @@ public final class ServiceEndpoints implements RestEndpoint.Source {
 
     private List<CollectionSize> sizes(Call call) {
         return CollectionSize.list(
-                inventory, call.database(), call.deadline().atMost(SIZES_TIMEOUT));
+                inventory,
+                name -> name.database().equals(call.database()),
+                call.deadline().atMost(SIZES_TIMEOUT));
     }
 }

@@ -1,4 +1,7 @@
-/** The state of all shard groups: the distribution of events, uploads and restores. */
+/**
+ * The state of all shard groups: their collections, the distribution of events, uploads and
+ * restores.
+ */
 @NullMarked
 package io.lynse.backend.status;
 

@@ -20,20 +20,22 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Periodically applies {@link CompactionPolicy} to the collections that have the property {@code
- * auto_compact}. It compacts one collection at a time, and does not read other collections. Each
- * round begins with {@link RowExpiry}, which can pause the compaction of a collection. The loop
- * also removes the hidden collections of interrupted loads.
+ * auto_compact}. It compacts one collection at a time, and reads only those that have deleted rows.
+ * Each round begins with {@link RowExpiry}, which can pause the compaction of a collection. The
+ * loop also removes the hidden collections of interrupted loads.
  */
 public final class CompactionLoop implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CompactionLoop.class);
 
     private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(1);
 
@@ -42,10 +44,12 @@ public final class CompactionLoop implements AutoCloseable {
         /**
          * Runs the step once.
          *
-         * @param collections empty if this process must not change collections
          * @param mayWrite must be checked before each write
          */
         void run(List<CollectionInfo> collections, BooleanSupplier mayWrite);
+
+        /** Replaces {@link #run} while this process must not change collections. */
+        void pause();
 
         /** Returns whether the deleted rows of a collection must stay restorable for now. */
         boolean holdsDeletedRows(CollectionName name);
@@ -54,6 +58,7 @@ public final class CompactionLoop implements AutoCloseable {
     private final CatalogOperations catalog;
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
+    private final CollectionSurvey survey;
     private final Step expiry;
     private final BooleanSupplier mayCompact;
     private final PeriodicTask task;
@@ -71,6 +76,7 @@ public final class CompactionLoop implements AutoCloseable {
             CatalogOperations catalog,
             ReadOperations reads,
             MaintenanceOperations maintenance,
+            CollectionSurvey survey,
             Step expiry,
             BooleanSupplier mayCompact,
             Duration interval) {
@@ -81,6 +87,7 @@ public final class CompactionLoop implements AutoCloseable {
         this.catalog = catalog;
         this.reads = reads;
         this.maintenance = maintenance;
+        this.survey = survey;
         this.expiry = expiry;
         this.mayCompact = mayCompact;
         task = new PeriodicTask("lynse-auto-compaction", interval, this::runOnce);
@@ -119,7 +126,7 @@ public final class CompactionLoop implements AutoCloseable {
 
     void runRound(long nowNanos) {
         if (!mayCompact.getAsBoolean()) {
-            expiry.run(List.of(), mayCompact);
+            expiry.pause();
             return;
         }
 
@@ -128,11 +135,9 @@ public final class CompactionLoop implements AutoCloseable {
                         .flatMap(database -> catalog.listCollections(database).stream())
                         .toList();
         expiry.run(collections, () -> !task.isClosed() && mayCompact.getAsBoolean());
-        deletedSinceNanos
-                .keySet()
-                .retainAll(
-                        collections.stream().map(CollectionInfo::id).collect(Collectors.toSet()));
-        for (CollectionInfo collection : collections) {
+        List<CollectionInfo> candidates = findCandidates(collections);
+        deletedSinceNanos.keySet().retainAll(idsOf(candidates));
+        for (CollectionInfo collection : candidates) {
             if (task.isClosed()) return;
             try {
                 check(collection, nowNanos);
@@ -145,6 +150,34 @@ public final class CompactionLoop implements AutoCloseable {
                         .log("automatic compaction failed");
             }
         }
+    }
+
+    /**
+     * A collection that already waits stays a candidate, so that an outage does not restart its
+     * wait.
+     */
+    private List<CollectionInfo> findCandidates(List<CollectionInfo> collections) {
+        if (collections.stream().noneMatch(this::autoCompacts)) return List.of();
+        Set<CollectionId> reported =
+                idsOf(survey.withDeletedRows(collections, Deadline.after(SURVEY_TIMEOUT)));
+        return collections.stream()
+                .filter(
+                        each ->
+                                reported.contains(each.id())
+                                        || deletedSinceNanos.containsKey(each.id()))
+                .toList();
+    }
+
+    private boolean autoCompacts(CollectionInfo collection) {
+        try {
+            return CollectionProperties.autoCompacts(catalog.properties(collection.name()));
+        } catch (LynseException dropped) {
+            return false;
+        }
+    }
+
+    private static Set<CollectionId> idsOf(List<CollectionInfo> collections) {
+        return collections.stream().map(CollectionInfo::id).collect(Collectors.toSet());
     }
 
     private void check(CollectionInfo collection, long nowNanos) {

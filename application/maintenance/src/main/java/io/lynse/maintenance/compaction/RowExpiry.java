@@ -3,7 +3,9 @@ package io.lynse.maintenance.compaction;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.FilterOperations;
 import io.lynse.error.LynseException;
+import io.lynse.maintenance.compaction.CollectionSurvey.LastChange;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionName;
 import io.lynse.model.collection.CollectionProperties;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,11 +41,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Soft-deletes the rows that an {@link ExpiryRule} selects. Each log entry contains the filter with
  * a fixed time, so replicas read no clock, and a row that was renewed after the scan survives. Only
  * the thread of {@link CompactionLoop} uses an instance.
+ *
+ * <p>A scan opens its collection. While the rows and the rule are unchanged, the collection is
+ * therefore not read again until a row may expire.
  */
 public final class RowExpiry implements CompactionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(RowExpiry.class);
@@ -55,18 +62,53 @@ public final class RowExpiry implements CompactionLoop.Step {
 
     private static final Duration COUNT_INTERVAL = Duration.ofMinutes(1);
 
+    /** The times from now for which an unchanged collection is tested for expired rows. */
+    private static final List<Duration> HORIZONS =
+            Stream.iterate(Duration.ofMinutes(1), horizon -> horizon.multipliedBy(4))
+                    .limit(9)
+                    .toList();
+
+    static final int EXPORTED_COLLECTIONS_MAX = 1_000;
+
+    /**
+     * Everything except the time on which the result of a scan depends.
+     *
+     * @param lastChanges null if unknown
+     */
+    private record Version(
+            CollectionId generation, ExpiryRule rule, @Nullable List<LastChange> lastChanges) {
+
+        boolean isUnchangedSince(Version earlier) {
+            return lastChanges != null && equals(earlier);
+        }
+    }
+
+    /** No row of this version expires before {@code due}. */
+    private record NextScan(Version version, Instant due) {}
+
     /** The numbers of live rows that have no exact expiry time. */
-    private record Unscheduled(long missing, long invalid, long withoutOffset, Deadline validity) {}
+    private record Unscheduled(
+            long missing, long invalid, long withoutOffset, Version version, Deadline validity) {
+
+        static final Comparator<Unscheduled> WORST_FIRST =
+                Comparator.comparingLong(Unscheduled::invalid)
+                        .thenComparingLong(Unscheduled::withoutOffset)
+                        .thenComparingLong(Unscheduled::missing)
+                        .reversed();
+    }
 
     private final CatalogOperations catalog;
     private final FilterOperations filters;
+    private final CollectionSurvey survey;
     private final Supplier<Optional<Instant>> clock;
     private final InstantSource localClock;
     private final Counter deletedRows;
     private final Counter failures;
     private final MultiGauge unscheduledRows;
     private final Map<CollectionName, Unscheduled> unscheduled = new HashMap<>();
+    private final Map<CollectionName, NextScan> nextScans = new HashMap<>();
     private Set<CollectionName> failing = Set.of();
+    private boolean countsChanged;
 
     /**
      * Creates the step.
@@ -76,11 +118,13 @@ public final class RowExpiry implements CompactionLoop.Step {
     public RowExpiry(
             CatalogOperations catalog,
             FilterOperations filters,
+            CollectionSurvey survey,
             Supplier<Optional<Instant>> clock,
             InstantSource localClock,
             MeterRegistry registry) {
         this.catalog = catalog;
         this.filters = filters;
+        this.survey = survey;
         this.clock = clock;
         this.localClock = localClock;
         deletedRows = Counter.builder("lynse.expiry.deleted.rows").register(registry);
@@ -92,15 +136,20 @@ public final class RowExpiry implements CompactionLoop.Step {
     public void run(List<CollectionInfo> collections, BooleanSupplier mayWrite) {
         var expiring = new HashSet<CollectionName>();
         var failed = new HashSet<CollectionName>();
-        for (CollectionInfo collection : collections) {
+        List<CollectionInfo> configured = collections.stream().filter(this::hasRuleOrHold).toList();
+        // The survey precedes the scans, so the next round detects every write that a scan misses.
+        var lastChanges = survey.lastChanges(configured, Deadline.after(CALL_TIMEOUT));
+        for (CollectionInfo collection : configured) {
             CollectionName name = collection.name();
             try {
                 ExpiryRule rule = ExpiryRule.of(catalog.properties(name)).orElse(null);
                 reviseHold(name, rule, mayWrite);
                 if (rule == null) continue;
                 expiring.add(name);
-                clock.get().ifPresent(now -> deleteExpired(collection, rule, now, mayWrite));
-                countUnscheduled(name, rule);
+                CollectionId generation = collection.generation();
+                var version = new Version(generation, rule, lastChanges.get(generation));
+                clock.get().ifPresent(now -> expireIfDue(collection, version, now, mayWrite));
+                countUnscheduled(name, version);
             } catch (LynseException failure) {
                 if (!catalog.collectionExists(name)) continue;
                 failures.increment();
@@ -111,8 +160,29 @@ public final class RowExpiry implements CompactionLoop.Step {
             }
         }
         failing = failed;
-        unscheduled.keySet().retainAll(expiring);
-        publishUnscheduled();
+        nextScans.keySet().retainAll(expiring);
+        countsChanged |= unscheduled.keySet().retainAll(expiring);
+        if (countsChanged) publishUnscheduled();
+    }
+
+    /**
+     * Removes the gauges. Keeps the results, so that a pause does not cause a scan of every
+     * collection.
+     */
+    @Override
+    public void pause() {
+        unscheduledRows.register(List.of(), true);
+        countsChanged = true;
+    }
+
+    private boolean hasRuleOrHold(CollectionInfo collection) {
+        try {
+            Map<String, String> properties = catalog.properties(collection.name());
+            return properties.containsKey(CollectionProperties.EXPIRE_FIELD)
+                    || properties.containsKey(CollectionProperties.EXPIRY_HOLD);
+        } catch (LynseException dropped) {
+            return false;
+        }
     }
 
     @Override
@@ -153,6 +223,40 @@ public final class RowExpiry implements CompactionLoop.Step {
                 Deadline.after(CALL_TIMEOUT));
     }
 
+    private void expireIfDue(
+            CollectionInfo collection, Version version, Instant now, BooleanSupplier mayWrite) {
+        CollectionName name = collection.name();
+        NextScan next = nextScans.get(name);
+        boolean idle = version.isUnchangedSince(next == null ? version : next.version());
+        if (idle && next != null && now.isBefore(next.due())) return;
+        deleteExpired(collection, version.rule(), now, mayWrite);
+        // Under steady writes, a later time would be outdated before the next round.
+        nextScans.put(
+                name,
+                new NextScan(version, idle ? findNextDue(name, version.rule(), now) : Instant.MIN));
+    }
+
+    /**
+     * Returns the last horizon at which no row has expired. The test uses the filter of the
+     * deletion, so it needs no further index, and cannot interpret a value differently.
+     */
+    private Instant findNextDue(CollectionName name, ExpiryRule rule, Instant now) {
+        Deadline deadline = Deadline.after(CALL_TIMEOUT);
+        Instant due = Instant.MIN;
+        try {
+            for (Duration horizon : HORIZONS) {
+                Instant later = now.plus(horizon);
+                ReadContext reading = ReadContext.defaults();
+                if (!scan(name, rule.expiredAt(later), null, 1, reading, deadline).isEmpty()
+                        || reading.unconfirmed().isPresent()) break;
+                due = later;
+            }
+        } catch (LynseException failed) {
+            // The earlier horizons remain valid.
+        }
+        return due;
+    }
+
     private void deleteExpired(
             CollectionInfo collection, ExpiryRule rule, Instant now, BooleanSupplier mayWrite) {
         CollectionName name = collection.name();
@@ -181,34 +285,46 @@ public final class RowExpiry implements CompactionLoop.Step {
     }
 
     private List<RowId> scan(CollectionName name, Condition where, @Nullable RowId from) {
+        return scan(
+                name,
+                where,
+                from,
+                BATCH_ROWS,
+                ReadContext.defaults(),
+                Deadline.after(CALL_TIMEOUT));
+    }
+
+    private List<RowId> scan(
+            CollectionName name,
+            Condition where,
+            @Nullable RowId from,
+            int limit,
+            ReadContext reading,
+            Deadline deadline) {
         try (var memory = RequestMemory.unbounded()) {
             return filters
-                    .scan(
-                            name,
-                            from,
-                            where,
-                            BATCH_ROWS,
-                            false,
-                            false,
-                            memory,
-                            ReadContext.defaults(),
-                            Deadline.after(CALL_TIMEOUT))
+                    .scan(name, from, where, limit, false, false, memory, reading, deadline)
                     .stream()
                     .map(WholeRow::id)
                     .toList();
         }
     }
 
-    private void countUnscheduled(CollectionName name, ExpiryRule rule) {
+    private void countUnscheduled(CollectionName name, Version version) {
         Unscheduled before = unscheduled.get(name);
-        if (before != null && !before.validity().passed()) return;
+        if (before != null
+                && (version.isUnchangedSince(before.version()) || !before.validity().passed()))
+            return;
+        ExpiryRule rule = version.rule();
         var counts =
                 new Unscheduled(
                         count(name, rule.missing()),
                         count(name, rule.invalid()),
                         count(name, rule.withoutOffset()),
+                        version,
                         Deadline.after(COUNT_INTERVAL));
         unscheduled.put(name, counts);
+        countsChanged = true;
         if (counts.invalid() > 0 && (before == null || before.invalid() == 0)) {
             event(Level.WARN, name)
                     .addKeyValue("rows", counts.invalid())
@@ -236,17 +352,21 @@ public final class RowExpiry implements CompactionLoop.Step {
 
     private void publishUnscheduled() {
         var rows = new ArrayList<MultiGauge.Row<?>>();
-        unscheduled.forEach(
-                (name, counts) -> {
-                    Tags tags =
-                            Tags.of("database", name.database(), "collection", name.collection());
-                    rows.add(MultiGauge.Row.of(tags.and("cause", "missing"), counts.missing()));
-                    rows.add(MultiGauge.Row.of(tags.and("cause", "invalid"), counts.invalid()));
-                    rows.add(
-                            MultiGauge.Row.of(
-                                    tags.and("cause", "no_offset"), counts.withoutOffset()));
-                });
+        var exported =
+                unscheduled.entrySet().stream()
+                        .sorted(Map.Entry.comparingByValue(Unscheduled.WORST_FIRST))
+                        .limit(EXPORTED_COLLECTIONS_MAX)
+                        .toList();
+        for (var each : exported) {
+            CollectionName name = each.getKey();
+            Unscheduled counts = each.getValue();
+            Tags tags = Tags.of("database", name.database(), "collection", name.collection());
+            rows.add(MultiGauge.Row.of(tags.and("cause", "missing"), counts.missing()));
+            rows.add(MultiGauge.Row.of(tags.and("cause", "invalid"), counts.invalid()));
+            rows.add(MultiGauge.Row.of(tags.and("cause", "no_offset"), counts.withoutOffset()));
+        }
         unscheduledRows.register(rows, true);
+        countsChanged = false;
     }
 
     private static LoggingEventBuilder event(Level level, CollectionName name) {

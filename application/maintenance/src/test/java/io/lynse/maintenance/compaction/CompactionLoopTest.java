@@ -33,12 +33,18 @@ class CompactionLoopTest {
 
     private boolean mayCompact = true;
     private boolean held;
+    private boolean surveyFails;
+    private int statsCalls;
     private final CompactionLoop loop =
             new CompactionLoop(
                     proxy(CatalogOperations.class),
                     proxy(ReadOperations.class),
                     proxy(MaintenanceOperations.class),
+                    proxy(CollectionSurvey.class),
                     new CompactionLoop.Step() {
+                        @Override
+                        public void pause() {}
+
                         @Override
                         public void run(List<CollectionInfo> all, BooleanSupplier mayWrite) {}
 
@@ -100,6 +106,34 @@ class CompactionLoopTest {
         }
     }
 
+    @Test
+    void readsOnlyTheCollectionsWithDeletedRows() {
+        for (int i = 0; i < 100; i++) deleted.put("idle" + i, 0L);
+        deleted.put("many", 500L);
+        loop.runRound(0);
+        loop.runRound(0);
+        assertThat(deleted).containsEntry("many", 0L);
+        assertThat(statsCalls).isOne();
+    }
+
+    @Test
+    void aFailedSurveyDoesNotRestartTheWait() {
+        deleted.put("few", 1L);
+        loop.runRound(0);
+        surveyFails = true;
+        loop.runRound(1);
+        surveyFails = false;
+        loop.runRound(WAIT_NANOS);
+        assertThat(deleted).containsEntry("few", 0L);
+    }
+
+    private List<CollectionInfo> withDeletedRows() {
+        return deleted.entrySet().stream()
+                .filter(each -> each.getValue() > 0 && !surveyFails)
+                .map(each -> info(each.getKey()))
+                .toList();
+    }
+
     private <T> T proxy(Class<T> type) {
         return type.cast(
                 Proxy.newProxyInstance(
@@ -107,6 +141,7 @@ class CompactionLoopTest {
                         new Class<?>[] {type},
                         (_, method, args) ->
                                 switch (method.getName()) {
+                                    case "withDeletedRows" -> withDeletedRows();
                                     case "listDatabases" -> List.of("db");
                                     case "listCollections" ->
                                             deleted.keySet().stream().map(this::info).toList();
@@ -122,6 +157,7 @@ class CompactionLoopTest {
             return new TreeMap<>(Map.of("auto_compact", String.valueOf(!name.equals("manual"))));
         if (name.equals("down"))
             throw new LynseException(new LynseError.Unavailable("down", Duration.ZERO));
+        if (method.equals("stats")) statsCalls++;
         long tombstones = deleted.getOrDefault(name, 0L);
         if (method.equals("stats"))
             return new CollectionStats(

@@ -6,12 +6,17 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.FilterOperations;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.maintenance.compaction.CollectionSurvey.LastChange;
 import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionName;
 import io.lynse.model.collection.ExpiryRule;
 import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
+import io.lynse.model.request.ReadContext;
 import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;
 import io.lynse.model.row.RowId;
@@ -28,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 class RowExpiryTest {
@@ -41,6 +47,10 @@ class RowExpiryTest {
     private long expiredRows = 3;
     private long collectionId = 1;
     private boolean leader = true;
+    private Optional<LastChange> lastChange = Optional.empty();
+    private Optional<Condition> matchesLater = Optional.empty();
+    private boolean unconfirmed;
+    private int reads;
     private Runnable duringScan = () -> {};
     private Runnable duringHoldWrite = () -> {};
     private RowExpiry expiry = newExpiry();
@@ -49,6 +59,7 @@ class RowExpiryTest {
         return new RowExpiry(
                 proxy(CatalogOperations.class),
                 proxy(FilterOperations.class),
+                proxy(CollectionSurvey.class),
                 () -> clock,
                 () -> localTime,
                 registry);
@@ -175,14 +186,85 @@ class RowExpiryTest {
         assertThat(registry.find("lynse.expiry.unscheduled.rows").gauges()).isEmpty();
     }
 
+    @Test
+    void anUnchangedCollectionIsNotReadUntilARowMayExpire() {
+        expiredRows = 0;
+        changeAt(1, 1);
+        matchesLater =
+                Optional.of(
+                        new ExpiryRule("t", Duration.ZERO)
+                                .expiredAt(NOW.plus(Duration.ofMinutes(64))));
+        runRound();
+
+        expiry.pause();
+        assertThat(registry.find("lynse.expiry.unscheduled.rows").gauges()).isEmpty();
+        assertThat(readsAfter(Duration.ofMinutes(15))).isZero();
+        assertThat(registry.find("lynse.expiry.unscheduled.rows").gauges()).hasSize(3);
+        assertThat(readsAfter(Duration.ofMinutes(16))).isPositive();
+    }
+
+    @Test
+    void everyChangeOfAnIdleCollectionCausesAScan() {
+        changeAt(1, 1);
+        for (Runnable change :
+                List.<Runnable>of(
+                        () -> changeAt(1, 2),
+                        () -> changeAt(2, 2),
+                        () -> properties.put("expire_after", "1d"),
+                        () -> collectionId++,
+                        () -> lastChange = Optional.empty())) {
+            runRound();
+            assertThat(readsAfter(Duration.ZERO)).isZero();
+            change.run();
+            expiredRows = 3;
+            runRound();
+            assertThat(expiredRows).isZero();
+        }
+    }
+
+    @Test
+    void anUnconfirmedReadDoesNotPostponeTheNextScan() {
+        changeAt(1, 1);
+        unconfirmed = true;
+        runRound();
+        assertThat(readsAfter(Duration.ZERO)).isPositive();
+    }
+
+    @Test
+    void theNumberOfGaugesIsLimited() {
+        expiredRows = 0;
+        expiry.run(
+                IntStream.rangeClosed(0, RowExpiry.EXPORTED_COLLECTIONS_MAX)
+                        .mapToObj(i -> info("c" + i))
+                        .toList(),
+                () -> true);
+        assertThat(registry.find("lynse.expiry.unscheduled.rows").gauges())
+                .hasSize(3 * RowExpiry.EXPORTED_COLLECTIONS_MAX);
+    }
+
+    private void changeAt(long epoch, long lsn) {
+        lastChange = Optional.of(new LastChange(new Epoch(epoch), new Lsn(lsn)));
+    }
+
+    private int readsAfter(Duration time) {
+        clock = Optional.of(NOW.plus(time));
+        reads = 0;
+        runRound();
+        return reads;
+    }
+
     private void runRound() {
         expiry.run(List.of(info()), () -> leader);
     }
 
     private CollectionInfo info() {
+        return info("c");
+    }
+
+    private CollectionInfo info(String name) {
         return new CollectionInfo(
                 new CollectionId(collectionId),
-                new CollectionName("db", "c"),
+                new CollectionName("db", name),
                 1,
                 ElementType.FLOAT32,
                 null,
@@ -209,10 +291,18 @@ class RowExpiryTest {
                         .forEach((key, value) -> properties.put((String) key, (String) value));
                 yield true;
             }
-            case "count" -> 0L;
+            case "lastChanges" ->
+                    lastChange.map(change -> Map.of(info().id(), List.of(change))).orElse(Map.of());
+            case "count" -> {
+                reads++;
+                yield 0L;
+            }
             case "scan" -> {
+                reads++;
                 duringScan.run();
-                yield LongStream.range(0, Math.min(expiredRows, (int) args[3]))
+                if (unconfirmed) ((ReadContext) args[7]).unconfirmed("no primary");
+                long rows = matchesLater.filter(args[2]::equals).isPresent() ? 1 : expiredRows;
+                yield LongStream.range(0, Math.min(rows, (int) args[3]))
                         .mapToObj(
                                 id ->
                                         new WholeRow(

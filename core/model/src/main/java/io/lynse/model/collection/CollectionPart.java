@@ -78,6 +78,11 @@ public record CollectionPart(
                 lacksFieldIndexes || other.lacksFieldIndexes);
     }
 
+    /** Returns whether an index is being built or has a problem. */
+    public boolean isUnready() {
+        return indexPhase == IndexPhase.BUILDING || indexProblem != null;
+    }
+
     public long indexedRows() {
         return liveRows() - unindexedRows;
     }

@@ -10,6 +10,7 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.request.Deadline;
 import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.grpc.data.ApplyResultWire;
@@ -100,7 +101,8 @@ public record CatalogHandlers(
                 ListCollectionsReply.newBuilder()
                         .addAllDatabases(catalog.databases())
                         .setDeclarationsHash(declarations.hash());
-        for (CollectionInfo info : catalog.generations()) {
+        for (CollectionInfo info : requested(catalog, request)) {
+            if (!passesStateFilters(info.id(), request)) continue;
             var parameters = IndexWire.message(catalog.indexParameters(info.id()));
             var fields =
                     catalog.vectorFields(info.id()).stream().map(EntryWire::vectorField).toList();
@@ -119,10 +121,36 @@ public record CatalogHandlers(
         return out.build();
     }
 
+    private static List<CollectionInfo> requested(Catalog catalog, ListCollectionsRequest request) {
+        if (request.getCollectionIdsCount() == 0) return catalog.generations();
+        return request.getCollectionIdsList().stream()
+                .distinct()
+                .flatMap(id -> catalog.byId(ReadCalls.collection(id)).stream())
+                .toList();
+    }
+
+    private boolean passesStateFilters(CollectionId id, ListCollectionsRequest request) {
+        if (!request.getOnlyWithTombstones() && !request.getOnlyUnready()) return true;
+        try {
+            CollectionStats stats = engine.generations().stats(id);
+            if (request.getOnlyWithTombstones() && stats.tombstones() == 0) return false;
+            return !request.getOnlyUnready()
+                    || engine.indexes()
+                            .report(id)
+                            .toPart(stats.rows(), stats.tombstones())
+                            .isUnready();
+        } catch (LynseException droppedOrUnavailable) {
+            return !request.getOnlyWithTombstones();
+        }
+    }
+
     private Optional<CollectionState> stateUnlessDropped(CollectionInfo info) {
         try {
             return Optional.of(
-                    ApplyResultWire.collectionState(engine.generations().stats(info.id()), engine));
+                    ApplyResultWire.collectionState(engine.generations().stats(info.id()), engine)
+                            .toBuilder()
+                            .setChangedLsn(engine.changedLsn(info.id()).value())
+                            .build());
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();

@@ -37,6 +37,7 @@ class OverviewRoutesIT {
             Api api = node.api();
             assertThat(data(api, "/api/v1/collections").required("collections")).isEmpty();
             assertDescribesCollection(api, 1);
+            assertPagesAndFilters(api);
             assertHasMemoryPlan(data(api, "/api/v1/cluster/status").at("/nodes/0"));
             assertThat(events(api, "")).singleElement().asString().startsWith("started ");
             assertThat(events(api, "?after=1")).isEmpty();
@@ -58,6 +59,7 @@ class OverviewRoutesIT {
                 Server coordinator = coordinator(nodes)) {
             Api api = coordinator.api();
             assertDescribesCollection(api, 2);
+            assertPagesAndFilters(api);
 
             api.call("/search", body(Map.of("vector", List.of(1, 1), "k", 1)));
             api.postJson("/api/v1/ingest", "[{\"event\": \"one\"}]").orFail("ingest");
@@ -78,6 +80,7 @@ class OverviewRoutesIT {
             assertThat(collection.at("/groups/0/rows").asLong()).isPositive();
             assertThat(collection.at("/groups/1/rows").isNull()).isTrue();
 
+            assertThat(names(api, "unready=true&database=shop")).containsExactly("items");
             String down = "node_down " + nodes.addresses().get(1).uri();
             await().atMost(Server.TIMEOUT)
                     .untilAsserted(() -> assertThat(events(api, "")).contains(down));
@@ -123,6 +126,45 @@ class OverviewRoutesIT {
         assertThat(collection(api).required("index_mode").asString()).isEqualTo("HNSW-L2");
         assertThat(collection(api).required("index_state").asString()).isEqualTo("ready");
         assertThat(collection(api).required("unindexed_rows").asInt()).isEqualTo(ROWS - 1);
+    }
+
+    private static void assertPagesAndFilters(Api api) throws IOException {
+        api.call("/create_database", Map.of("database_name", "teams"));
+        for (int i = 10; i < 26; i++)
+            api.call(
+                    "/required_collection",
+                    Map.of("database_name", "teams", "collection_name", "kb" + i));
+        api.call(
+                "/upsert",
+                Map.of(
+                        "database_name",
+                        "teams",
+                        "collection_name",
+                        "kb21",
+                        "ids",
+                        List.of(1, 2),
+                        "vectors",
+                        List.of(List.of(1), List.of(2))));
+
+        JsonNode page = data(api, "/api/v1/collections?filter=TEAMS/kb2+flat&offset=1&limit=2");
+        assertThat(page.findValuesAsString("name")).containsExactly("kb21", "kb22");
+        assertThat(page.at("/collections/0/rows").asInt()).isEqualTo(2);
+        assertThat(page.required("matching").asInt()).isEqualTo(6);
+        assertThat(page.required("total").asInt()).isEqualTo(17);
+        assertThat(names(api, "")).hasSize(17);
+        assertThat(names(api, "database=teams&name=kb10")).containsExactly("kb10");
+        for (String none : List.of("name=kb1", "limit=0", "offset=17", "unready=true"))
+            assertThat(names(api, none)).as(none).isEmpty();
+        for (String invalid : List.of("limit=-1", "offset=x", "unready=maybe"))
+            assertThat(api.get("/api/v1/collections?" + invalid).status()).isEqualTo(400);
+
+        JsonNode details = api.call("/show_collections_details", Map.of("database_name", "teams"));
+        assertThat(details.required("collections")).hasSize(16);
+        assertThat(details.at("/collections/kb21/shape")).hasToString("[2,1]");
+    }
+
+    private static List<String> names(Api api, String query) throws IOException {
+        return data(api, "/api/v1/collections?" + query).findValuesAsString("name");
     }
 
     private static void assertHasMemoryPlan(JsonNode process) {

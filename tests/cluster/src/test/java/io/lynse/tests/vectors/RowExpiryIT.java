@@ -61,6 +61,7 @@ class RowExpiryIT {
         }
         try (Server restarted = node("200ms")) {
             awaitExpiry(restarted.api());
+            checkWriteAfterIdleRounds(restarted.api());
         }
     }
 
@@ -83,6 +84,7 @@ class RowExpiryIT {
         api.callWithRetry("/required_collection", on("expiring", Map.of("shards", 2)));
         load(api);
         awaitExpiry(api);
+        checkWriteAfterIdleRounds(api);
     }
 
     private void load(Api api) {
@@ -103,6 +105,20 @@ class RowExpiryIT {
                 .until(() -> Collections.disjoint(liveIds(api, "expiring"), expired.keySet()));
         assertThat(liveIds(api, "expiring")).hasSameElementsAs(kept.keySet());
         assertThat(liveIds(api, "control")).hasSameElementsAs(expired.keySet());
+    }
+
+    /**
+     * Each expiry in another collection takes a round, in which the idle one is scheduled for
+     * later.
+     */
+    private void checkWriteAfterIdleRounds(Api api) {
+        api.callWithRetry("/required_collection", on("rounds", Map.of("expire_field", "created")));
+        for (int round = 0; round < 3; round++) {
+            upsert(api, "rounds", Map.of("row", before.toString()));
+            await().atMost(Server.TIMEOUT).until(() -> liveIds(api, "rounds").isEmpty());
+        }
+        upsert(api, "expiring", Map.of("old-date", "2020-01-02"));
+        awaitExpiry(api);
     }
 
     private static void upsert(Api api, String collection, Map<String, Object> times) {

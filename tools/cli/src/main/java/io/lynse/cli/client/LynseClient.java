@@ -79,9 +79,10 @@ public final class LynseClient implements AutoCloseable {
         }
     }
 
-    /** Returns the {@code params} of {@code /cluster_info}, without the routing tables. */
+    /** Returns the {@code params} of {@code /cluster_info}, without the collections. */
     public JsonNode clusterInfo() {
-        return params(exchange(request("/cluster_info?tables=false").GET().build()));
+        return params(
+                exchange(request("/cluster_info?tables=false&collections=false").GET().build()));
     }
 
     /**

@@ -72,7 +72,7 @@ record StatusSample(
     /** The status must also work while the collections cannot be listed. */
     private static List<JsonNode> indexBuilds(LynseClient client) {
         try {
-            return client.getIfPresent("/api/v1/collections")
+            return client.getIfPresent("/api/v1/collections?unready=true")
                     .at("/data/collections")
                     .valueStream()
                     .filter(each -> each.path("index_state").asString("").equals("building"))

@@ -1,4 +1,4 @@
-package io.lynse.http.inventory;
+package io.lynse.backend.status;
 
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionPart;
@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /**
@@ -25,8 +26,15 @@ public record CollectionOverview(
         parts = Map.copyOf(parts);
     }
 
+    /** Returns the rows including the deleted ones, or empty if a group is unavailable. */
+    public OptionalLong storedRows() {
+        return parts.size() < groups.size()
+                ? OptionalLong.empty()
+                : OptionalLong.of(sum(CollectionPart::rows));
+    }
+
     /** Totals are null if a group is unavailable, because a partial sum looks like data loss. */
-    Map<String, @Nullable Object> toJson() {
+    public Map<String, @Nullable Object> toJson() {
         List<String> unavailable = groups.stream().filter(g -> !parts.containsKey(g)).toList();
         boolean complete = unavailable.isEmpty();
         IndexMode mode = info.indexMode();
