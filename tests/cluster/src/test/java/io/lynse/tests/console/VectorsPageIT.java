@@ -92,6 +92,19 @@ class VectorsPageIT {
     }
 
     @Test
+    void pagesTheCollectionsAndSelectsTheUnreadyOnes() {
+        browser.open("#/vectors?filter=vectors-page&offset=1")
+                .waitForCount("#collections tbody tr", 1);
+        browser.click("#collection-pages button", "Previous")
+                .waitForCount("#collections tbody tr", 2);
+        browser.click("#collection-unready").waitForCount("#collections tbody tr", 0);
+        assertThat(browser.texts("#collection-count"))
+                .singleElement()
+                .asString()
+                .startsWith("0 of ");
+    }
+
+    @Test
     void pagesThroughLiveRowsAndExpandsOne() {
         browser.open(POINTS).click("#results button", "Next");
         waitForIds("25", "26", "27", "28", "29");

@@ -1,4 +1,4 @@
-// The table of all collections.
+// One page of the table of collections. The server filters and pages the list.
 import { html, nothing } from '../../vendor/lit-html.js';
 import { formatBytes, formatCount } from '../../lib/format.js';
 import { link } from '../../lib/route.js';
@@ -6,39 +6,73 @@ import { emptyState } from '../../lib/states.js';
 import { distribution, indexState } from './collection-facts.js';
 import { qualifiedName } from './query.js';
 
-/** @typedef {import('./collection-facts.js').Collection} Collection */
+/**
+ * @typedef {import('./collection-facts.js').Collection} Collection
+ * @typedef {{collections: Collection[], matching: number, total: number}} Listing
+ * @typedef {{filter: string, unready: 'true' | null, offset: number}} ListView
+ */
+
+export const PAGE_SIZE = 100;
 
 /**
- * @param {Collection[]} collections
- * @param {string} filter
- * @param {(filter: string) => void} setFilter
+ * @param {URLSearchParams} params
+ * @returns {ListView}
  */
-export function collectionList(collections, filter, setFilter) {
-  if (collections.length === 0) return html`<section class="card">${noCollections()}</section>`;
-  const shown = collections.filter((collection) => matches(collection, filter));
+export function readListView(params) {
+  return {
+    filter: params.get('filter') ?? '',
+    unready: params.get('unready') === 'true' ? 'true' : null,
+    offset: Math.max(0, parseInt(params.get('offset') ?? '', 10) || 0),
+  };
+}
+
+/**
+ * @param {Listing} listing
+ * @param {ListView} view
+ * @param {(view: ListView) => void} show
+ */
+export function collectionList({ collections, matching, total }, view, show) {
+  if (total === 0) return html`<section class="card">${noCollections()}</section>`;
   /** @param {{target: HTMLInputElement}} event */
-  const edit = ({ target }) => setFilter(target.value);
+  const edit = ({ target }) => show({ ...view, filter: target.value, offset: 0 });
+  /** @param {{target: HTMLInputElement}} event */
+  const toggle = ({ target }) => show({ ...view, unready: target.checked ? 'true' : null, offset: 0 });
   return html`
     <section class="card stack" aria-label="Collections">
       <div class="row">
         <input id="collection-filter" type="search" autocomplete="off" aria-label="Filter collections"
-          placeholder="Filter by name or index" .value=${filter} @input=${edit}>
-        <span id="collection-count" class="muted" role="status">${shown.length} of ${collections.length}</span>
+          placeholder="Filter by name or index" .value=${view.filter} @input=${edit}>
+        <label>
+          <input id="collection-unready" type="checkbox" .checked=${view.unready !== null} @change=${toggle}>
+          Only building or failing
+        </label>
+        <span id="collection-count" class="muted" role="status">${formatCount(matching)} of ${formatCount(total)}</span>
+        ${matching > PAGE_SIZE || view.offset > 0 ? pager(matching, view, show) : nothing}
       </div>
-      ${shown.length > 0 ? table(shown) : emptyState('No collection matches the filter')}
+      ${collections.length > 0
+        ? table(collections)
+        : emptyState(matching > 0 ? 'This page is empty' : 'No collection matches the filter')}
     </section>
   `;
 }
 
 /**
- * @param {Collection} collection
- * @param {string} filter
- * @returns {boolean} whether the name, description or index contains every word of the filter
+ * @param {number} matching
+ * @param {ListView} view
+ * @param {(view: ListView) => void} show
  */
-function matches(collection, filter) {
-  const { description, index_mode: mode, index_state: state } = collection;
-  const text = [qualifiedName(collection), description, mode, state].join(' ').toLowerCase();
-  return filter.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+function pager(matching, view, show) {
+  const page = Math.ceil(view.offset / PAGE_SIZE);
+  const pages = Math.max(1, Math.ceil(matching / PAGE_SIZE));
+  /** @param {number} target */
+  const turn = (target) => show({ ...view, offset: Math.min(target, pages - 1) * PAGE_SIZE });
+  return html`
+    <div id="collection-pages" class="row">
+      <button ?disabled=${page === 0} @click=${() => turn(page - 1)}>Previous</button>
+      <span class="muted">Page ${page + 1} of ${pages}</span>
+      <button ?disabled=${page + 1 >= pages} @click=${() => turn(page + 1)}>Next</button>
+    </div>
+  `;
 }
 
 /** @param {Collection[]} collections */

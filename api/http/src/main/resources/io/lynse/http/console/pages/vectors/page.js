@@ -4,7 +4,7 @@ import { get } from '../../lib/api.js';
 import { poll } from '../../lib/poll.js';
 import { errorState, loadingState } from '../../lib/states.js';
 import { collectionFacts } from './collection-facts.js';
-import { collectionList } from './collection-list.js';
+import { collectionList, PAGE_SIZE, readListView } from './collection-list.js';
 import { indexTable } from './index-table.js';
 import { qualifiedName, readQuery, splitName } from './query.js';
 import { RequestBox } from './request-box.js';
@@ -27,18 +27,28 @@ const POLL_MILLIS = 5000;
  * @param {import('../../lib/route.js').Route} route
  */
 export function mount(root, route) {
-  /** @type {import('./collection-facts.js').Collection[] | undefined} */
-  let collections;
+  /** @type {import('./collection-list.js').Listing | undefined} */
+  let listing;
+  let listedParams = '';
   /** @type {unknown} */
   let listError;
   /** @type {OpenCollection | undefined} */
   let opened;
 
+  function listParams() {
+    return opened ? splitName(opened.name) : { ...readListView(route.params), limit: PAGE_SIZE };
+  }
+
   async function refresh() {
+    const requested = JSON.stringify(listParams());
+    listedParams = requested;
     try {
-      collections = (await get('/api/v1/collections', {}, route.signal)).data.collections;
+      const { data } = await get('/api/v1/collections', listParams(), route.signal);
+      if (requested !== listedParams) return;
+      listing = data;
       listError = undefined;
     } catch (error) {
+      if (requested !== listedParams) return;
       listError = error;
     }
     if (!route.signal.aborted) draw();
@@ -47,7 +57,7 @@ export function mount(root, route) {
 
   async function describe() {
     const current = opened;
-    if (!current || !collections?.some((candidate) => qualifiedName(candidate) === current.name)) return;
+    if (!current || !listing?.collections.some((candidate) => qualifiedName(candidate) === current.name)) return;
     try {
       current.description = await new RowSource(splitName(current.name)).describe(route.signal);
       current.error = undefined;
@@ -72,7 +82,7 @@ export function mount(root, route) {
     const failure = listError ? errorState(listError, refresh) : nothing;
     if (opened) {
       const { name, explorer, requestBox, description, error } = opened;
-      const collection = collections?.find((candidate) => qualifiedName(candidate) === name);
+      const collection = listing?.collections.find((candidate) => qualifiedName(candidate) === name);
       render(
         html`
           <h1 tabindex="-1"><a href="#/vectors">Collections</a> <span class="muted">›</span> ${name}</h1>
@@ -85,13 +95,13 @@ export function mount(root, route) {
       );
       return;
     }
-    /** @param {string} filter */
-    const setFilter = (filter) => route.navigate({ filter }, { replace: true });
+    /** @param {import('./collection-list.js').ListView} view */
+    const show = (view) => route.navigate({ ...view, offset: view.offset || null }, { replace: true });
     const pending = listError ? nothing : loadingState();
     render(
       html`
         <h1 tabindex="-1">Collections</h1>
-        ${failure} ${collections ? collectionList(collections, route.params.get('filter') ?? '', setFilter) : pending}
+        ${failure} ${listing ? collectionList(listing, readListView(route.params), show) : pending}
       `,
       root,
     );
@@ -103,8 +113,9 @@ export function mount(root, route) {
     if (name !== opened?.name) {
       cancelRequests();
       opened = name === undefined ? undefined : open(name);
-      void describe();
+      if (!opened) listing = undefined;
     }
+    if (listedParams && listedParams !== JSON.stringify(listParams())) void refresh();
     draw();
     if (hadFocus && !root.contains(document.activeElement)) root.querySelector('h1')?.focus();
     void opened?.explorer.show(readQuery(route.params));
