@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -42,6 +43,7 @@ final class HostDiskMeter {
     private final @Nullable Watermarks configured;
     private final DiskBudget budget;
     private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final Map<Path, DiskUsage> usages = new ConcurrentHashMap<>();
     private volatile Map<Path, Long> sizes = Map.of();
     private volatile Deadline nextRefresh = Deadline.after(Duration.ZERO);
     private volatile Deadline sizesExpire = Deadline.after(Duration.ZERO);
@@ -89,7 +91,10 @@ final class HostDiskMeter {
     void refresh(List<Path> members) {
         long start = System.nanoTime();
         try {
-            sizes = members.stream().collect(Collectors.toMap(member -> member, DiskUsage::bytes));
+            usages.keySet().retainAll(members);
+            sizes =
+                    members.stream()
+                            .collect(Collectors.toMap(member -> member, this::measureBytes));
         } finally {
             long pauseNanos = PAUSE_PER_WALK * (System.nanoTime() - start);
             nextRefresh =
@@ -101,5 +106,9 @@ final class HostDiskMeter {
                                             REFRESH_INTERVAL_MAX.toNanos())));
             refreshing.set(false);
         }
+    }
+
+    private long measureBytes(Path member) {
+        return usages.computeIfAbsent(member, DiskUsage::new).totalBytes();
     }
 }

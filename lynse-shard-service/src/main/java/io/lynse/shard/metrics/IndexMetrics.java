@@ -7,6 +7,7 @@ import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.error.LynseException;
 import io.lynse.http.meter.MetricCatalog;
+import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionName;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -17,9 +18,12 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -28,8 +32,14 @@ import java.util.function.ToDoubleFunction;
  * because collections are created and dropped. The collector is therefore registered directly with
  * Prometheus: Micrometer meters would stay until removed explicitly. A collection without an index
  * exports only its state.
+ *
+ * <p>If the process has more collections than it keeps open, a closed collection without a problem
+ * appears only in the totals.
  */
 public final class IndexMetrics implements MultiCollector {
+
+    /** One available collection of a member. */
+    record Sample(Labels member, CollectionName name, boolean open, IndexStats stats) {}
 
     private final Supplier<Map<Labels, Engine>> engines;
 
@@ -47,12 +57,21 @@ public final class IndexMetrics implements MultiCollector {
         var serving = new LinkedHashMap<>(engines.get());
         serving.values().removeIf(engine -> engine.quarantine() != null);
         if (serving.isEmpty()) return MetricSnapshots.of();
-        Map<Labels, IndexStats> all = statsByCollection(serving);
+        List<Sample> samples = sample(serving);
         // All engines of a process share these limits.
+        Map<Labels, IndexStats> all =
+                exported(samples, serving.firstEntry().getValue().health().openCollectionsMax());
         double heapMax = (double) serving.firstEntry().getValue().indexes().heapMax();
         Map<String, BudgetUsage> budgets = serving.firstEntry().getValue().health().indexMemory();
         return MetricSnapshots.of(
                 states(all),
+                totals(samples),
+                MetricCatalog.gauge("lynse_collections_open")
+                        .dataPoint(
+                                point(
+                                        (double) samples.stream().filter(Sample::open).count(),
+                                        Labels.EMPTY))
+                        .build(),
                 budgetGauge("lynse_index_memory_bytes", budgets, BudgetUsage::bytes),
                 budgetGauge("lynse_index_memory_max_bytes", budgets, BudgetUsage::bytesMax),
                 refusals(budgets),
@@ -69,15 +88,27 @@ public final class IndexMetrics implements MultiCollector {
                         .build());
     }
 
-    private static Map<Labels, IndexStats> statsByCollection(Map<Labels, Engine> serving) {
-        var all = new LinkedHashMap<Labels, IndexStats>();
+    /** Selects the collections that get their own series. */
+    static Map<Labels, IndexStats> exported(List<Sample> samples, int openMax) {
+        var exported = new LinkedHashMap<Labels, IndexStats>();
+        for (Sample each : samples) {
+            if (samples.size() <= openMax || each.open() || each.stats().state().problem() != null)
+                exported.put(each.member().merge(labels(each.name())), each.stats());
+        }
+        return exported;
+    }
+
+    private static List<Sample> sample(Map<Labels, Engine> serving) {
+        var all = new ArrayList<Sample>();
         serving.forEach(
                 (member, engine) -> {
+                    Set<CollectionId> open = new HashSet<>(engine.health().openCollections());
                     for (CollectionInfo info : collections(engine)) {
                         try {
-                            all.put(
-                                    member.merge(labels(info.name())),
-                                    engine.indexes().stats(info.id()));
+                            IndexStats stats = engine.indexes().stats(info.id());
+                            all.add(
+                                    new Sample(
+                                            member, info.name(), open.contains(info.id()), stats));
                         } catch (LynseException unavailable) {
                             // The collection was just dropped or is corrupt. Export the others.
                         }
@@ -105,6 +136,16 @@ public final class IndexMetrics implements MultiCollector {
                                         labels.add("state", phase.text())));
                     }
                 });
+        return out.build();
+    }
+
+    private static GaugeSnapshot totals(List<Sample> samples) {
+        var out = MetricCatalog.gauge("lynse_index_collections");
+        for (IndexState.Phase phase : IndexState.Phase.values()) {
+            long count =
+                    samples.stream().filter(each -> each.stats().state().phase() == phase).count();
+            out.dataPoint(point((double) count, Labels.of("state", phase.text())));
+        }
         return out.build();
     }
 

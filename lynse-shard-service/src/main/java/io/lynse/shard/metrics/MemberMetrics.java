@@ -66,8 +66,8 @@ public final class MemberMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         new UploadMetrics(uploader, tags).bindTo(registry);
-        // These metric names come from LynseDB. In Lynse, every existing database and collection is
-        // open.
+        // These metric names come from LynseDB. They also count the collections that are closed
+        // while idle.
         FunctionCounter.builder(
                         "lynsedb.open.databases",
                         engine,
@@ -80,9 +80,9 @@ public final class MemberMetrics implements MeterBinder {
                         zeroIfUnavailable(node -> node.catalog().collections().size()))
                 .tags(tags)
                 .register(registry);
-        ToDoubleFunction<Engine> disk = node -> DiskUsage.bytes(node.directory());
+        var disk = new DiskUsage(engine.directory());
         ToDoubleFunction<Engine> wal = node -> DiskUsage.bytes(node.directory().resolve("log"));
-        Gauge.builder("lynsedb.storage.disk", engine, disk)
+        Gauge.builder("lynsedb.storage.disk", disk::totalBytes)
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
@@ -90,10 +90,7 @@ public final class MemberMetrics implements MeterBinder {
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
-        Gauge.builder(
-                        "lynsedb.storage.index",
-                        engine,
-                        node -> DiskUsage.bytes(node.directory().resolve("collections")))
+        Gauge.builder("lynsedb.storage.index", disk::collectionBytes)
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);

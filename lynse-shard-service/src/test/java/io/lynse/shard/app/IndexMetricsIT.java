@@ -35,6 +35,8 @@ class IndexMetricsIT {
                             state("building", 0),
                             state("ready", 0),
                             state("failed", 0),
+                            "lynse_collections_open 1.0",
+                            "lynse_index_collections{state=\"none\"} 1.0",
                             "lynse_index_build_heap_max_bytes ")
                     .doesNotContain("lynse_index_unlinked_rows{", "lynse_index_builds_total{");
 

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 
 class DiskUsageIT {
 
@@ -41,5 +43,22 @@ class DiskUsageIT {
         } finally {
             churn.get();
         }
+    }
+
+    @Test
+    void walksManyCollectionFilesOnlyOnceAMinute() throws IOException {
+        var nanos = new AtomicLong();
+        var usage = new DiskUsage(directory, nanos::get);
+        Path collection = Files.createDirectories(directory.resolve("collections/1"));
+        assertThat(usage.totalBytes()).isZero();
+        int files = DiskUsage.UNCACHED_FILES_MAX + 1;
+        for (int i = 0; i < files; i++) Files.write(collection.resolve("f" + i), new byte[1]);
+        assertThat(usage.totalBytes()).isEqualTo(files);
+
+        Files.write(collection.resolve("later"), new byte[100]);
+        Files.write(directory.resolve("catalog"), new byte[10]);
+        assertThat(usage.totalBytes()).isEqualTo(files + 10);
+        nanos.set(Duration.ofMinutes(1).toNanos());
+        assertThat(usage.totalBytes()).isEqualTo(files + 110);
     }
 }

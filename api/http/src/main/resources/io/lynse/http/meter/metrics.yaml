@@ -131,7 +131,8 @@ row-expiry:
   lynse_expiry_deleted_rows_total: Rows deleted because they expired.
   lynse_expiry_failures_total: Failed checks of a collection. The next check retries.
   lynse_expiry_unscheduled_rows{database,collection,cause}: >-
-    Live rows that never expire (`missing`, `invalid`) or expire late (`no_offset`). Counted about once a minute.
+    Live rows that never expire (`missing`, `invalid`) or expire late (`no_offset`). Counted about once a minute while the
+    rows change. Above 1,000 collections with expiry, only the 1,000 most affected ones are exported.
 
 sweeps:
   lynse_sweep_runs_total: Completed sweeps.
@@ -143,7 +144,7 @@ data:
   lynse_rows: Stored rows in all available collections, including tombstones.
   lynse_tombstones: Deleted rows that compaction has not yet removed.
   lynsedb_open_databases_total: Current number of databases on this node. Treat it as a gauge.
-  lynsedb_open_collections_total: Current number of collections on this node. Treat it as a gauge.
+  lynsedb_open_collections_total: Current number of collections on this node, including closed ones. Treat it as a gauge.
 
 stored-log-streams:
   lynse_streams: Log streams.
@@ -189,7 +190,8 @@ disk:
   lynsedb_storage_disk_bytes: Size of all files in the data directory.
   lynsedb_storage_wal_bytes: Size of the files in the data directory's `log` subdirectory.
   lynsedb_storage_index_bytes: >-
-    Size of the files in the data directory's `collections` subdirectory, which include vectors and fields.
+    Size of the files in the data directory's `collections` subdirectory, which include vectors and fields. Above 1,000 files, it is
+    measured once a minute, and above 15,000 proportionally less often. `lynsedb_storage_disk_bytes` includes this value.
   lynse_disk_free_bytes: Free space on the disk of the data directory.
   lynse_disk_soft_free_bytes: The soft [watermark](limits.md#disk) of free space.
   lynse_disk_hard_free_bytes: The hard [watermark](limits.md#disk) of free space.
@@ -236,6 +238,8 @@ integrity:
   lynse_scrub_passes_total: Completed passes of the background scan for corruption.
 
 indexes:
+  lynse_collections_open: Collections that are open in this process. Each member's shard counts separately.
+  lynse_index_collections{state}: Available collections of this process, open or closed, by their `lynse_index_state`.
   lynse_index_state{database,collection,state}: >-
     1 for the current state: `none` (no index configured), `building` (the first build is not finished), `ready` (an
     index exists, or there are too few rows to need one) or `failed` (no index can be built). Searches scan any rows

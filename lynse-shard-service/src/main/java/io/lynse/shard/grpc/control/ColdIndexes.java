@@ -5,10 +5,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.collection.CollectionId;
-import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.request.Deadline;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,10 +51,13 @@ final class ColdIndexes {
         return refresh;
     }
 
+    /**
+     * A closed collection builds and loads nothing. The order keeps the digest of a probe stable.
+     */
     private List<Long> find() {
-        return engine.catalog().collections().stream()
-                .map(CollectionInfo::id)
+        return engine.health().openCollections().stream()
                 .filter(this::isCold)
+                .sorted(Comparator.comparingLong(CollectionId::value))
                 .limit(COLLECTIONS_MAX)
                 .map(CollectionId::value)
                 .toList();
@@ -62,7 +65,8 @@ final class ColdIndexes {
 
     private boolean isCold(CollectionId collection) {
         try {
-            return engine.indexes().isCold(collection);
+            return engine.catalog().byId(collection).isPresent()
+                    && engine.indexes().isCold(collection);
         } catch (LynseException droppedOrCorrupt) {
             return true;
         }
