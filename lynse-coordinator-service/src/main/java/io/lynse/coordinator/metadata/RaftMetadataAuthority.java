@@ -54,9 +54,12 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
 
     /**
      * The pause between cache writes, unless the layout changes. A write encodes every collection,
-     * so this pause keeps the cost per second independent of their number.
+     * so the pause grows with their number.
      */
     private static final Duration CACHE_PAUSE_PER_COLLECTION = Duration.ofMillis(2);
+
+    /** A recovery refuses a cache that lacks a collection, so the cache must not lag for long. */
+    private static final Duration CACHE_PAUSE_MAX = Duration.ofSeconds(2);
 
     /**
      * How long a proposal waits for the watch to deliver its change before it reads the image
@@ -448,12 +451,13 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                     now -> now.image().metaEpoch() > cachedEpoch,
                     Deadline.after(WATCH_TIMEOUT));
             ClusterImage written = image();
+            if (written.metaEpoch() <= cachedEpoch) continue;
             long start = System.nanoTime();
             writeCache();
             sleepNanos((System.nanoTime() - start) * CACHE_THROTTLE_FACTOR);
             Duration pause = CACHE_PAUSE_PER_COLLECTION.multipliedBy(written.collections().size());
             if (!closed && cachedEpoch >= written.metaEpoch())
-                awaitLayoutChange(written, Deadline.after(pause));
+                awaitLayoutChange(written, Deadline.after(pause).atMost(CACHE_PAUSE_MAX));
         }
     }
 
