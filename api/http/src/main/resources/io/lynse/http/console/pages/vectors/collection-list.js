@@ -69,7 +69,7 @@ function pager(matching, view, show) {
   return html`
     <div id="collection-pages" class="row">
       <button ?disabled=${page === 0} @click=${() => turn(page - 1)}>Previous</button>
-      <span class="muted">Page ${page + 1} of ${pages}</span>
+      <span class="muted">Page ${page + 1} of ${Math.max(pages, page + 1)}</span>
       <button ?disabled=${page + 1 >= pages} @click=${() => turn(page + 1)}>Next</button>
     </div>
   `;
