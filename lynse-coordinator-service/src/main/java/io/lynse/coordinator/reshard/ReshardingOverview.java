@@ -51,8 +51,8 @@ public final class ReshardingOverview {
 
     /** Returns the collections that have a resharding. */
     public static List<CollectionImage> running(ClusterImage image) {
-        return image.visibleCollections().stream()
-                .filter(collection -> collection.resharding() != null)
+        return image.catalog().resharding().stream()
+                .filter(collection -> !collection.name().isHidden())
                 .filter(collection -> !collection.keepsReplacedGeneration())
                 .toList();
     }

@@ -76,7 +76,7 @@ public final class ClusterSummaryController {
                         : GroupStatusJson.describe(
                                 image, health, authority.quorumHealth().hasQuorum());
         restores.summary().ifPresent(restore -> restore.addTo(data));
-        distribution.addTo(data, image.visibleCollections().size());
+        distribution.addTo(data, image.catalog().visibleCount());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         data.put("retention", logSettings.status().toJson());
         upgrade.status().ifPresent(status -> status.addTo(data));
