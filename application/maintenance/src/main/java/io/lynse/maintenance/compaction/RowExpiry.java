@@ -68,6 +68,12 @@ public final class RowExpiry implements CompactionLoop.Step {
                     .limit(9)
                     .toList();
 
+    /**
+     * A new leader has read no collection yet. The limit keeps its rounds short, so that
+     * compactions continue.
+     */
+    static final int FIRST_VISITS_PER_ROUND = 1_000;
+
     static final int EXPORTED_COLLECTIONS_MAX = 1_000;
 
     /**
@@ -139,13 +145,16 @@ public final class RowExpiry implements CompactionLoop.Step {
         List<CollectionInfo> configured = collections.stream().filter(this::hasRuleOrHold).toList();
         // The survey precedes the scans, so the next round detects every write that a scan misses.
         var lastChanges = survey.lastChanges(configured, Deadline.after(CALL_TIMEOUT));
+        int firstVisits = 0;
         for (CollectionInfo collection : configured) {
             CollectionName name = collection.name();
+            boolean visited = unscheduled.containsKey(name) || failing.contains(name);
             try {
                 ExpiryRule rule = ExpiryRule.of(catalog.properties(name)).orElse(null);
                 reviseHold(name, rule, mayWrite);
                 if (rule == null) continue;
                 expiring.add(name);
+                if (!visited && ++firstVisits > FIRST_VISITS_PER_ROUND) continue;
                 CollectionId generation = collection.generation();
                 var version = new Version(generation, rule, lastChanges.get(generation));
                 clock.get().ifPresent(now -> expireIfDue(collection, version, now, mayWrite));

@@ -233,13 +233,29 @@ class RowExpiryTest {
     @Test
     void theNumberOfGaugesIsLimited() {
         expiredRows = 0;
-        expiry.run(
-                IntStream.rangeClosed(0, RowExpiry.EXPORTED_COLLECTIONS_MAX)
-                        .mapToObj(i -> info("c" + i))
-                        .toList(),
-                () -> true);
+        for (int round = 0; round < 2; round++)
+            runRoundWith(RowExpiry.EXPORTED_COLLECTIONS_MAX + 1);
         assertThat(registry.find("lynse.expiry.unscheduled.rows").gauges())
                 .hasSize(3 * RowExpiry.EXPORTED_COLLECTIONS_MAX);
+    }
+
+    @Test
+    void aNewLeaderSpreadsItsFirstVisitsOverSeveralRounds() {
+        expiredRows = 0;
+        changeAt(1, 1);
+        int collections = RowExpiry.FIRST_VISITS_PER_ROUND + 1;
+        int first = runRoundWith(collections);
+        int second = runRoundWith(collections);
+        assertThat(first).isPositive().isEqualTo(RowExpiry.FIRST_VISITS_PER_ROUND * second);
+        assertThat(runRoundWith(collections)).isZero();
+    }
+
+    /** Returns the number of reads. */
+    private int runRoundWith(int collections) {
+        reads = 0;
+        expiry.run(
+                IntStream.range(0, collections).mapToObj(i -> info("c" + i)).toList(), () -> true);
+        return reads;
     }
 
     private void changeAt(long epoch, long lsn) {
