@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -41,16 +40,5 @@ public final class FileTrees {
             throw new UncheckedIOException(
                     "cannot delete " + root + ": " + failure.getMessage(), failure);
         }
-    }
-
-    /** Fsyncs a directory and all its subdirectories. File contents are not synced. */
-    public static void syncDirectories(Path root) throws IOException {
-        List<Path> directories =
-                descendants(root).stream()
-                        .filter(Files::isDirectory)
-                        .sorted(Comparator.comparingInt(Path::getNameCount).reversed())
-                        .toList();
-        for (Path each : directories) DurableFiles.fsync(each);
-        DurableFiles.fsync(root);
     }
 }

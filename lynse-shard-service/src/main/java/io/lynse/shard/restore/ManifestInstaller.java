@@ -1,5 +1,6 @@
 package io.lynse.shard.restore;
 
+import io.lynse.files.ParallelTransfers;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.LostObjects;
 import io.lynse.objectstore.layout.LostObjects.LostObject;
@@ -11,7 +12,6 @@ import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
-import io.lynse.objectstore.store.ParallelTransfers;
 import io.lynse.shard.transfer.StoredCheckpoints;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.transfer.CheckpointContents;

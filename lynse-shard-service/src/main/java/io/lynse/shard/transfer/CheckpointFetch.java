@@ -28,6 +28,9 @@ public final class CheckpointFetch {
     /** The maximum number of bytes requested in one call, under one deadline. */
     public static final long BYTES_PER_CALL_MAX = 64L << 20;
 
+    /** Bounds the size of a request, and the work of one call for tiny files. */
+    static final int FILES_PER_CALL_MAX = 8192;
+
     private static final Logger log = LoggerFactory.getLogger(CheckpointFetch.class);
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(500), Duration.ofSeconds(15));
@@ -144,7 +147,7 @@ public final class CheckpointFetch {
         var batch = new ArrayList<MissingRange>();
         long left = BYTES_PER_CALL_MAX;
         for (MissingRange each : missing) {
-            if (left == 0) break;
+            if (left == 0 || batch.size() == FILES_PER_CALL_MAX) break;
             batch.add(new MissingRange(each.file(), each.from(), Math.min(left, each.bytes())));
             left -= batch.getLast().bytes();
         }

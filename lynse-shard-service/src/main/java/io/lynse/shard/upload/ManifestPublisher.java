@@ -22,7 +22,7 @@ import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.objectstore.store.ParallelTransfers;
+import io.lynse.files.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.transfer.CheckpointLease;

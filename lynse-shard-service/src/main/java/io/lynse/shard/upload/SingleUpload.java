@@ -6,7 +6,7 @@ import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.objectstore.store.ParallelTransfers;
+import io.lynse.files.ParallelTransfers;
 import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 

@@ -150,7 +150,7 @@ public final class CheckpointReceiver implements AutoCloseable {
      */
     public CheckpointSalvage salvage() {
         IncomingFiles staged = requireStarted();
-        staged.sync();
+        staged.requireComplete();
         return new CheckpointSalvage(staged.files(), format);
     }
 
@@ -173,7 +173,7 @@ public final class CheckpointReceiver implements AutoCloseable {
             CommitLsnFile.create(
                             staged.files().resolve(CommitTracker.FILE_NAME), contents.applied())
                     .close();
-            staged.sync();
+            staged.syncTopDirectories();
             verified = contents;
             return contents;
         } catch (LogCorruptedException

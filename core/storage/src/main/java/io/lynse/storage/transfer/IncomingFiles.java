@@ -2,17 +2,20 @@ package io.lynse.storage.transfer;
 
 import io.lynse.files.DurableFiles;
 import io.lynse.files.FileTrees;
+import io.lynse.files.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,8 @@ import java.util.stream.Stream;
 /**
  * Stages the files of another member's checkpoint as they arrive. They are stored under {@code
  * incoming/files} in the data directory, in the layout of a data directory. A file with its final
- * name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
+ * name was complete and verified, but is durable only after {@link #sync}. A partial file is named
+ * {@code NAME.LENGTH.CHECKSUM.part}.
  *
  * <p>Name, length and checksum identify a file's contents, so data from any earlier attempt is
  * reused instead of fetched again. Different files can be appended concurrently. Otherwise, only
@@ -37,6 +41,9 @@ public final class IncomingFiles implements AutoCloseable {
 
     static final String DIRECTORY_NAME = "incoming";
     private static final int BUFFER_BYTES = 1 << 18;
+
+    /** A larger file is fsynced when it is complete, which limits the dirty pages. */
+    private static final long DEFERRED_FSYNC_BYTES_MAX = 1 << 20;
 
     /**
      * The part of a file that still has to be fetched.
@@ -60,6 +67,8 @@ public final class IncomingFiles implements AutoCloseable {
     private CheckpointManifest manifest;
     private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
     private final Map<Integer, PartialFile> open = new ConcurrentHashMap<>();
+    private final Set<Integer> started =
+            ConcurrentHashMap.newKeySet(); // These have a partial file.
     private final AtomicLong bytesDone = new AtomicLong();
     private volatile long bytesTotal;
 
@@ -103,6 +112,7 @@ public final class IncomingFiles implements AutoCloseable {
             closeParts();
             manifest = newManifest;
             complete.clear();
+            started.clear();
             bytesTotal = newManifest.bytes();
             bytesDone.set(0);
             // A checkpoint may have no collections.
@@ -110,14 +120,23 @@ public final class IncomingFiles implements AutoCloseable {
                 Files.createDirectories(files().resolve(each));
             }
             DurableFiles.fsync(parent(stagingDirectory.toAbsolutePath()));
-            deleteUnlistedFiles();
-            for (int file = 0; file < manifest.files().size(); file++) resumeFile(file);
+            Set<Path> staged = deleteUnlistedFiles();
+            for (int file = 0; file < manifest.files().size(); file++) {
+                CheckpointFile expected = manifest.files().get(file);
+                Path target = finalPath(expected);
+                if (staged.add(parent(target))) Files.createDirectories(parent(target));
+                if (expected.bytes() == 0
+                        || staged.contains(target)
+                        || staged.contains(partialPath(expected))) resumeFile(file);
+            }
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
     }
 
-    private void deleteUnlistedFiles() throws IOException {
+    /** Returns the files and directories that remain. */
+    private Set<Path> deleteUnlistedFiles() throws IOException {
+        var remaining = new HashSet<Path>();
         Set<Path> expected =
                 manifest.files().stream()
                         .flatMap(file -> Stream.of(finalPath(file), partialPath(file)))
@@ -129,14 +148,15 @@ public final class IncomingFiles implements AutoCloseable {
                     expected.contains(found)
                             || directories.contains(found)
                             || parent(found).equals(files()) && Files.isDirectory(found);
-            if (!kept) FileTrees.delete(found);
+            if (kept) remaining.add(found);
+            else FileTrees.delete(found);
         }
+        return remaining;
     }
 
     private void resumeFile(int file) throws IOException {
         CheckpointFile expected = manifest.files().get(file);
         Path target = finalPath(expected);
-        Files.createDirectories(parent(target));
         long before = bytesDone.get();
         LongConsumer progress = checked -> bytesDone.set(before + checked);
         if (Files.exists(target)
@@ -167,9 +187,7 @@ public final class IncomingFiles implements AutoCloseable {
                 long received =
                         part != null
                                 ? part.checksum.bytes()
-                                : Files.exists(partialPath(expected))
-                                        ? Files.size(partialPath(expected))
-                                        : 0;
+                                : started.contains(file) ? Files.size(partialPath(expected)) : 0;
                 missing.add(new MissingRange(file, received, expected.bytes() - received));
             }
             return missing;
@@ -223,8 +241,9 @@ public final class IncomingFiles implements AutoCloseable {
 
     private AppendResult finishFile(PartialFile part, CheckpointFile expected) throws IOException {
         boolean matches = part.checksum.matches();
-        if (matches) part.out.force(true);
+        if (matches && expected.bytes() > DEFERRED_FSYNC_BYTES_MAX) part.out.force(true);
         open.remove(part.file);
+        started.remove(part.file);
         part.out.close();
         if (!matches) {
             Files.delete(partialPath(expected));
@@ -237,18 +256,43 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     /**
-     * Fsyncs the staging directories after the last file has arrived. The file contents are already
-     * durable.
+     * Fsyncs all staged files and directories after the last file has arrived. Concurrent fsyncs
+     * share the commits of the file system's journal.
      *
      * @throws IllegalStateException if a file is incomplete
      */
     public void sync() {
+        requireComplete();
+        try {
+            List<Path> paths = FileTrees.descendants(stagingDirectory);
+            ParallelTransfers.forEach(paths.reversed(), this::fsync);
+            DurableFiles.fsync(stagingDirectory);
+        } catch (IOException failure) {
+            throw ioFailure(failure);
+        }
+    }
+
+    /** Fsyncs the directories in which the verification creates files. */
+    void syncTopDirectories() {
+        fsync(files().resolve("log"));
+        fsync(files().resolve("collections"));
+        fsync(files());
+    }
+
+    void requireComplete() {
         if (complete.size() < manifest.files().size()) {
             throw new IllegalStateException("some snapshot files are incomplete");
         }
+    }
+
+    private void fsync(Path path) {
         try {
-            FileTrees.syncDirectories(stagingDirectory);
+            DurableFiles.fsync(path);
+        } catch (ClosedByInterruptException cancelled) {
+            throw ioFailure(cancelled);
         } catch (IOException failure) {
+            // A second fsync would succeed, although the data may be only in the page cache.
+            if (Files.isRegularFile(path)) FileTrees.deleteUnchecked(path);
             throw ioFailure(failure);
         }
     }
@@ -288,6 +332,7 @@ public final class IncomingFiles implements AutoCloseable {
                         FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                         checksum);
         open.put(file, opened);
+        started.add(file);
         return opened;
     }
 
@@ -314,7 +359,7 @@ public final class IncomingFiles implements AutoCloseable {
     private static FileChecksum checksumOf(CheckpointFile file, Path found, LongConsumer progress)
             throws IOException {
         var checksum = new FileChecksum(file);
-        ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(file.bytes(), 1, BUFFER_BYTES));
         try (FileChannel in = FileChannel.open(found, StandardOpenOption.READ)) {
             while (in.read(buffer.clear(), checksum.bytes()) > 0) {
                 checksum.add(buffer.flip());

@@ -1,4 +1,4 @@
-package io.lynse.objectstore.store;
+package io.lynse.files;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Runs the requests of one upload or restore concurrently, to hide the store's latency. */
+/** Runs the requests or the fsyncs of one transfer concurrently, to hide their latency. */
 public final class ParallelTransfers {
     private static final int THREADS = 8;
 
