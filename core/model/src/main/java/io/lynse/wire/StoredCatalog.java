@@ -8,6 +8,9 @@ import io.lynse.wire.v1.CatalogState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Reads the generations from the catalog message of a checkpoint, without an engine. */
 public final class StoredCatalog {
@@ -19,8 +22,13 @@ public final class StoredCatalog {
 
     private final CatalogState state;
 
+    /** The exclusive end of each range of skipped ids, by its start. The ranges are disjoint. */
+    private final NavigableMap<Long, Long> skippedIds = new TreeMap<>();
+
     public StoredCatalog(InputStream message) throws IOException {
         state = CatalogState.parseFrom(message);
+        state.getSkippedCollectionIdsList()
+                .forEach(range -> skippedIds.put(range.getStart(), range.getEnd()));
     }
 
     /** Returns the generations of vector collections. */
@@ -43,11 +51,8 @@ public final class StoredCatalog {
 
     /** Returns whether the group has ever stored the generation, even if it was dropped. */
     public boolean wasCreated(CollectionId id) {
+        Map.Entry<Long, Long> range = skippedIds.floorEntry(id.value());
         return id.value() < state.getNextCollectionId()
-                && state.getSkippedCollectionIdsList().stream()
-                        .noneMatch(
-                                range ->
-                                        range.getStart() <= id.value()
-                                                && id.value() < range.getEnd());
+                && (range == null || id.value() >= range.getValue());
     }
 }
