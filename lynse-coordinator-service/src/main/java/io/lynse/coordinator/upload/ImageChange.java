@@ -3,7 +3,7 @@ package io.lynse.coordinator.upload;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 
-import java.util.List;
+import java.util.Iterator;
 import java.util.Objects;
 
 /**
@@ -26,12 +26,17 @@ enum ImageChange {
                         && stored.nextCollectionId() == current.nextCollectionId()
                         && stored.groups().keySet().equals(current.groups().keySet())
                         && stored.databases().equals(current.databases())
-                        && withoutCounters(stored).equals(withoutCounters(current));
+                        && stored.collections().size() == current.collections().size();
         if (!sameSchema) return SCHEMA;
-        return stored.collections().equals(current.collections()) ? NONE : ID_COUNTERS;
-    }
-
-    private static List<CollectionImage> withoutCounters(ClusterImage image) {
-        return image.collections().values().stream().map(each -> each.withNextId(0)).toList();
+        if (stored.collections() == current.collections()) return NONE;
+        ImageChange change = NONE;
+        Iterator<CollectionImage> earlier = stored.collections().values().iterator();
+        for (CollectionImage after : current.collections().values()) {
+            CollectionImage before = earlier.next();
+            if (before.equals(after)) continue;
+            if (!before.withNextId(after.nextId()).equals(after)) return SCHEMA;
+            change = ID_COUNTERS;
+        }
+        return change;
     }
 }
