@@ -12,6 +12,7 @@ import io.lynse.metadata.ReshardingRules;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredImage;
@@ -185,6 +186,8 @@ public final class ImageUploader implements AutoCloseable {
             last = new KnownImage(lease, stored, image);
             storedNanos = System.nanoTime();
         }
+        // Later images share their collections with this one, so comparing them is cheap.
+        if (change == ImageChange.NONE) last = new KnownImage(lease, last.stored(), image);
         if (!deferred) upToDateNanos = startNanos;
         known = last;
         if (!lastError.isEmpty()) log.atInfo().log("cluster image uploads resumed");
@@ -248,7 +251,8 @@ public final class ImageUploader implements AutoCloseable {
                 Instant.now(),
                 image.topology() == null ? DeploymentKind.CLUSTER_JSON : DeploymentKind.EQUAL_NODES,
                 List.copyOf(image.groups().keySet()),
-                ImageWire.toBytes(image));
+                ImageWire.toBytes(image),
+                image.formatLevel() >= FormatLevel.MANY_COLLECTIONS.number());
     }
 
     private void onFailure(RuntimeException failure) {

@@ -124,7 +124,9 @@ public final class CopyImport {
                 var target =
                         new UploadTarget(
                                 cluster, copy.group(), copy.image().group(copy.group()).epoch());
-                StoredManifest manifest = SingleUpload.run(store, target, lease, copy.taken());
+                StoredManifest manifest =
+                        SingleUpload.run(
+                                store, target, lease, copy.taken(), copy.image().formatLevel());
                 requireBlocks(manifest);
                 return manifest;
             }

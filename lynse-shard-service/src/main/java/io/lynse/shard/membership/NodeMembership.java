@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -41,7 +42,7 @@ public final class NodeMembership {
     private final FinalizedMarker finalized;
     private volatile RuntimeState state;
     private volatile boolean joining;
-    private volatile boolean clusterSupportsPacks;
+    private final AtomicInteger clusterLevel = new AtomicInteger();
     private volatile Supplier<Optional<String>> restoreProgress = Optional::empty;
 
     private NodeMembership(MembershipFile file, FinalizedMarker finalized, RuntimeState started) {
@@ -129,13 +130,14 @@ public final class NodeMembership {
         restoreProgress = progress;
     }
 
-    /** Records that the cluster's metadata has {@link io.lynse.model.version.FormatLevel#PACKS}. */
-    public void confirmPackSupport() {
-        clusterSupportsPacks = true;
+    /** Records a format level that the cluster's metadata has reached. */
+    public void observeClusterLevel(int level) {
+        clusterLevel.accumulateAndGet(level, Math::max);
     }
 
-    public boolean clusterSupportsPacks() {
-        return clusterSupportsPacks;
+    /** Returns the highest format level that a coordinator has reported since the start, or 0. */
+    public int clusterLevel() {
+        return clusterLevel.get();
     }
 
     /** Returns the format level that a finalization has enabled on a standalone node, or 0. */

@@ -188,11 +188,7 @@ public final class StandaloneRestore implements AutoCloseable {
     private void begin(ObjectStore store, StoredBackup state, boolean lossAccepted) {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
-        // A node of an older release may still use the prefix, and could not read packs.
-        membership.setFinalizedLevel(
-                manifest != null && manifest.hasPacks()
-                        ? FormatLevel.PACKS.number()
-                        : FormatLevel.VECTORS.number());
+        membership.setFinalizedLevel(provenLevel(manifest).number());
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
         AtomicFile.write(marker(), new byte[0]);
@@ -206,6 +202,13 @@ public final class StandaloneRestore implements AutoCloseable {
                         .daemon()
                         .name("lynse-restore")
                         .start(() -> run(store, manifest, lossAccepted));
+    }
+
+    /** A node of an older release may still use the prefix, and could not read a newer format. */
+    private static FormatLevel provenLevel(@Nullable StoredManifest manifest) {
+        if (manifest == null) return FormatLevel.VECTORS;
+        if (manifest.compressed()) return FormatLevel.MANY_COLLECTIONS;
+        return manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS;
     }
 
     private void run(ObjectStore store, StoredManifest manifest, boolean lossAccepted) {

@@ -2,8 +2,10 @@ package io.lynse.shard.upload;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.files.ParallelTransfers;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.claim.SweepHold;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
@@ -22,7 +24,6 @@ import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.policy.UploadPlan.PlannedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.files.ParallelTransfers;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.transfer.CheckpointLease;
@@ -303,7 +304,8 @@ final class ManifestPublisher {
                                     inventory.lastSequence(),
                                     inventory.blocks().stream()
                                             .map(ManifestPublisher::block)
-                                            .toList());
+                                            .toList())
+                            .withCompression(source.allows(FormatLevel.MANY_COLLECTIONS));
         }
         // The upload may have taken long, so corruption may have been found in the meantime.
         source.requireIntact();
@@ -352,12 +354,10 @@ final class ManifestPublisher {
     }
 
     /** The log and the stream manifest are not packed, because much other data depends on them. */
-    private FileKind kind(CheckpointFileInfo file) {
+    static FileKind kind(CheckpointFileInfo file) {
         String path = file.path();
         if (StreamSalvage.isStreamFile(path)) {
-            return StreamSalvage.isSegment(path) && !corruptSegments.contains(file)
-                    ? FileKind.EVENTS
-                    : FileKind.SEPARATE;
+            return StreamSalvage.isSegment(path) ? FileKind.EVENTS : FileKind.SEPARATE;
         }
         return path.startsWith(DirectoryLayout.COLLECTIONS) ? FileKind.ROWS : FileKind.SEPARATE;
     }
@@ -367,9 +367,18 @@ final class ManifestPublisher {
         Map<CheckpointFileInfo, Integer> indexes = LeasedObject.indexes(lease);
         corruptSegments.retainAll(indexes.keySet());
         // A stored pack already prevents a rollback.
-        boolean packs = source.allowsPacks() || (restorePoint != null && restorePoint.hasPacks());
+        boolean packs =
+                source.allows(FormatLevel.PACKS)
+                        || (restorePoint != null && restorePoint.hasPacks());
         if (packs) inherit(indexes.keySet());
-        PackPolicy policy = packs ? new PackPolicy(this::kind) : PackPolicy.NO_PACKS;
+        PackPolicy policy =
+                packs
+                        ? new PackPolicy(
+                                file ->
+                                        corruptSegments.contains(file)
+                                                ? FileKind.SEPARATE
+                                                : kind(file))
+                        : PackPolicy.NO_PACKS;
         Predicate<PlannedObject> upload =
                 object -> upload(object, new LeasedObject(lease, indexes, object));
         // A pack with a corrupt segment is planned again without that segment.

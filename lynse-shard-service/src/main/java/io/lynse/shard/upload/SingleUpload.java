@@ -1,12 +1,13 @@
 package io.lynse.shard.upload;
 
+import io.lynse.files.ParallelTransfers;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.policy.PackPolicy;
 import io.lynse.objectstore.policy.UploadPlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.files.ParallelTransfers;
 import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 
@@ -20,15 +21,26 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class SingleUpload {
     private SingleUpload() {}
 
-    /** Stores the checkpoint's files. Returns their manifest, which is not stored. */
+    /**
+     * Stores the checkpoint's files. Returns their manifest, which is not stored.
+     *
+     * @param formatLevel a level that the restoring cluster supports
+     */
     public static StoredManifest run(
-            ObjectStore store, UploadTarget target, CheckpointLease lease, Instant completeUntil) {
+            ObjectStore store,
+            UploadTarget target,
+            CheckpointLease lease,
+            Instant completeUntil,
+            int formatLevel) {
         StreamInventory inventory = StreamInventory.of(lease);
         Map<CheckpointFileInfo, Integer> indexes = LeasedObject.indexes(lease);
-        // The release of the cluster that will restore the checkpoint is unknown.
+        PackPolicy policy =
+                formatLevel >= FormatLevel.PACKS.number()
+                        ? new PackPolicy(ManifestPublisher::kind)
+                        : PackPolicy.NO_PACKS;
         UploadPlan plan =
                 UploadPlan.start(target.cluster(), target.group(), target.epoch())
-                        .next(List.copyOf(indexes.keySet()), PackPolicy.NO_PACKS);
+                        .next(List.copyOf(indexes.keySet()), policy);
         Set<String> stored = ConcurrentHashMap.newKeySet();
         ParallelTransfers.forEach(
                 plan.missing(),
@@ -47,6 +59,7 @@ public final class SingleUpload {
                         lease.lsn(),
                         completeUntil,
                         inventory.lastSequence(),
-                        inventory.blocks().stream().map(ManifestPublisher::block).toList());
+                        inventory.blocks().stream().map(ManifestPublisher::block).toList())
+                .withCompression(formatLevel >= FormatLevel.MANY_COLLECTIONS.number());
     }
 }

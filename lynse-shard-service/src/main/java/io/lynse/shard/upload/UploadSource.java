@@ -75,11 +75,11 @@ final class UploadSource implements AutoCloseable {
         }
     }
 
-    /** Returns whether the upgrade that has added packs is finalized. */
-    boolean allowsPacks() {
-        return assignment() == null
-                ? membership.finalizedLevel() >= FormatLevel.PACKS.number()
-                : membership.clusterSupportsPacks();
+    /** Returns whether the upgrade that has added a format level is finalized. */
+    boolean allows(FormatLevel level) {
+        int enabled =
+                assignment() == null ? membership.finalizedLevel() : membership.clusterLevel();
+        return enabled >= level.number();
     }
 
     /** Returns whether another member can take over with intact data. */

@@ -82,8 +82,11 @@ public final class BackupService implements MeterBinder {
         Instant begun = Instant.now();
         BackupSource.UploadedState state = source.upload(Deadline.after(UPLOAD_TIMEOUT), progress);
         progress.accept("writing the backup");
+        // The old manifest of an idle group also has every write from before the backup.
         List<StoredManifest> manifests =
-                state.manifestKeys().stream().map(key -> completeAt(begun, manifest(key))).toList();
+                state.manifestKeys().stream()
+                        .map(key -> manifest(key).withCompleteUntil(begun))
+                        .toList();
         List<String> missing =
                 manifests.stream()
                         .flatMap(each -> LostObjects.findWithCorrupt(store(), each).stream())
@@ -110,23 +113,6 @@ public final class BackupService implements MeterBinder {
                                     + " coordinators use the same store, and retry"),
                     failed);
         }
-    }
-
-    /**
-     * An idle group returns an old manifest, which still has every write acknowledged before the
-     * backup began.
-     */
-    private static StoredManifest completeAt(Instant begun, StoredManifest manifest) {
-        return new StoredManifest(
-                manifest.cluster(),
-                manifest.group(),
-                manifest.epoch(),
-                manifest.serial(),
-                manifest.lsn(),
-                begun,
-                manifest.lastSequence(),
-                manifest.files(),
-                manifest.blocks());
     }
 
     public BackupReport list() {

@@ -17,17 +17,27 @@ import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 
 /**
  * The formats of the objects that describe a bucket's contents. Numbers are big-endian, and have 8
@@ -38,7 +48,7 @@ import java.util.function.Supplier;
  * object   = magic:8 version:4 body crc32c:4       the checksum covers all bytes before it
  * manifest = cluster:text group:text epoch serial lsn completeUntil lastSequence [file] [block]
  * file     = path:text bytes checksummedBytes crc32:4 key:text
- *            offset objectBytes                    only in version 2, which has packs
+ *            offset objectBytes                    from version 2 on, which has packs
  * block    = stream:text firstSequence [segment]
  * segment  = key:text bytes crc32:4
  * image    = cluster:text metaEpoch created kind:4 [group:text] content:bytes
@@ -46,7 +56,8 @@ import java.util.function.Supplier;
  * plan     = cluster:text created (backup object):bytes
  * </pre>
  *
- * Embedded objects have their own magic and version, so each format can change independently.
+ * In version 3 of a manifest and version 2 of an image, the body is one zlib stream. Embedded
+ * objects have their own magic and version, so each format can change independently.
  */
 final class ObjectCodec {
     private static final String MANIFEST = "LYNSEMAN";
@@ -56,14 +67,19 @@ final class ObjectCodec {
     private static final int MAGIC_BYTES = 8;
     private static final int VERSION = 1;
     private static final int VERSION_WITH_PACKS = 2;
+    private static final int VERSION_COMPRESSED_MANIFEST = 3;
+    private static final int VERSION_COMPRESSED_IMAGE = 2;
+    private static final int HEADER_BYTES = MAGIC_BYTES + Integer.BYTES;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int BODY_BYTES_MAX = 1 << 29;
     private static final int CLUSTER_JSON = 1;
     private static final int EQUAL_NODES = 2;
 
     private ObjectCodec() {}
 
     static byte[] encode(StoredManifest manifest) {
-        boolean packs = manifest.hasPacks();
-        var out = new ObjectOutput(MANIFEST, packs ? VERSION_WITH_PACKS : VERSION);
+        int version = versionOf(manifest);
+        var out = new ObjectOutput(MANIFEST, version);
         out.text(manifest.cluster());
         out.text(manifest.group().value());
         out.int64(manifest.epoch().value());
@@ -71,7 +87,7 @@ final class ObjectCodec {
         out.int64(manifest.lsn().value());
         out.int64(manifest.completeUntil().toEpochMilli());
         out.int64(manifest.lastSequence());
-        out.list(manifest.files(), file -> write(file, packs, out));
+        out.list(manifest.files(), file -> write(file, version >= VERSION_WITH_PACKS, out));
         out.list(manifest.blocks(), block -> write(block, out));
         return out.finish();
     }
@@ -100,7 +116,14 @@ final class ObjectCodec {
                 });
     }
 
+    private static int versionOf(StoredManifest manifest) {
+        if (manifest.compressed()) return VERSION_COMPRESSED_MANIFEST;
+        return manifest.hasPacks() ? VERSION_WITH_PACKS : VERSION;
+    }
+
     static StoredManifest decodeManifest(byte[] bytes, String location) {
+        // The files of a pack share one string.
+        var keys = new HashMap<String, String>();
         return decode(
                 MANIFEST,
                 bytes,
@@ -114,16 +137,17 @@ final class ObjectCodec {
                                 new Lsn(in.getLong()),
                                 time(in),
                                 in.getLong(),
-                                list(in, () -> file(in)),
-                                list(in, () -> block(in))));
+                                list(in, () -> file(in, version(bytes), keys)),
+                                list(in, () -> block(in)),
+                                version(bytes) == VERSION_COMPRESSED_MANIFEST));
     }
 
-    private static ManifestFile file(ByteBuffer in) {
+    private static ManifestFile file(ByteBuffer in, int version, Map<String, String> keys) {
         var file = new CheckpointFileInfo(text(in), in.getLong(), in.getLong(), in.getInt());
-        int version = in.getInt(MAGIC_BYTES);
-        return version == VERSION_WITH_PACKS
-                ? new ManifestFile(file, text(in), in.getLong(), in.getLong())
-                : new ManifestFile(file, text(in));
+        String key = keys.computeIfAbsent(text(in), Function.identity());
+        return version >= VERSION_WITH_PACKS
+                ? new ManifestFile(file, key, in.getLong(), in.getLong())
+                : new ManifestFile(file, key);
     }
 
     private static ManifestBlock block(ByteBuffer in) {
@@ -134,7 +158,7 @@ final class ObjectCodec {
     }
 
     static byte[] encode(StoredImage image) {
-        var out = new ObjectOutput(IMAGE, VERSION);
+        var out = new ObjectOutput(IMAGE, image.compressed() ? VERSION_COMPRESSED_IMAGE : VERSION);
         out.text(image.cluster());
         out.int64(image.metaEpoch());
         out.int64(image.created().toEpochMilli());
@@ -156,7 +180,8 @@ final class ObjectCodec {
                                 time(in),
                                 kind(in.getInt()),
                                 list(in, () -> new ShardGroupId(text(in))),
-                                ByteString.copyFrom(bytes(in))));
+                                ByteString.copyFrom(bytes(in)),
+                                version(bytes) == VERSION_COMPRESSED_IMAGE));
     }
 
     private static DeploymentKind kind(int code) {
@@ -218,16 +243,19 @@ final class ObjectCodec {
             String magic, byte[] bytes, String location, Function<ByteBuffer, T> body) {
         int end = bytes.length - Integer.BYTES;
         byte[] expected = magic.getBytes(StandardCharsets.US_ASCII);
-        if (end < MAGIC_BYTES + Integer.BYTES
-                || !Arrays.equals(bytes, 0, MAGIC_BYTES, expected, 0, MAGIC_BYTES)) {
+        if (end < HEADER_BYTES || !Arrays.equals(bytes, 0, MAGIC_BYTES, expected, 0, MAGIC_BYTES)) {
             throw corrupt(location, "it is truncated or does not start with " + magic, null);
         }
         if (ByteBuffer.wrap(bytes).getInt(end) != Checksums.crc32c(bytes, 0, end)) {
             throw corrupt(location, "checksum mismatch", null);
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes, MAGIC_BYTES, end - MAGIC_BYTES);
-        int version = in.getInt();
-        int supported = magic.equals(MANIFEST) ? VERSION_WITH_PACKS : VERSION;
+        int version = version(bytes);
+        int supported =
+                switch (magic) {
+                    case MANIFEST -> VERSION_COMPRESSED_MANIFEST;
+                    case IMAGE -> VERSION_COMPRESSED_IMAGE;
+                    default -> VERSION;
+                };
         if (version < VERSION || version > supported) {
             throw new ObjectStoreException(
                     StoreFailure.MISCONFIGURED,
@@ -235,13 +263,34 @@ final class ObjectCodec {
                     null);
         }
         try {
+            ByteBuffer in =
+                    isCompressed(magic, version)
+                            ? inflateBody(bytes, end)
+                            : ByteBuffer.wrap(bytes, HEADER_BYTES, end - HEADER_BYTES);
             T decoded = body.apply(in);
             if (in.hasRemaining()) throw corrupt(location, "it has trailing bytes", null);
             return decoded;
         } catch (BufferUnderflowException truncated) {
             throw corrupt(location, "a field extends past its end", truncated);
-        } catch (IllegalArgumentException | LynseException invalid) {
+        } catch (IOException | IllegalArgumentException | LynseException invalid) {
             throw corrupt(location, String.valueOf(invalid.getMessage()), invalid);
+        }
+    }
+
+    private static int version(byte[] object) {
+        return ByteBuffer.wrap(object).getInt(MAGIC_BYTES);
+    }
+
+    private static boolean isCompressed(String magic, int version) {
+        return (magic.equals(MANIFEST) && version == VERSION_COMPRESSED_MANIFEST)
+                || (magic.equals(IMAGE) && version == VERSION_COMPRESSED_IMAGE);
+    }
+
+    private static ByteBuffer inflateBody(byte[] object, int end) throws IOException {
+        try (var in =
+                new InflaterInputStream(
+                        new ByteArrayInputStream(object, HEADER_BYTES, end - HEADER_BYTES))) {
+            return ByteBuffer.wrap(in.readNBytes(BODY_BYTES_MAX));
         }
     }
 
@@ -282,26 +331,29 @@ final class ObjectCodec {
         return length;
     }
 
-    /** Collects the bytes of one object. */
+    /** Collects the bytes of one object. It compresses the body as the fields arrive. */
     private static final class ObjectOutput {
-        private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        private final ByteArrayOutputStream object = new ByteArrayOutputStream();
+        private OutputStream out = object;
 
         ObjectOutput(String magic, int version) {
-            out.writeBytes(magic.getBytes(StandardCharsets.US_ASCII));
+            write(magic.getBytes(StandardCharsets.US_ASCII));
             int32(version);
+            if (isCompressed(magic, version))
+                out = new BufferedOutputStream(new FastDeflaterStream(object), BUFFER_BYTES);
         }
 
         void int32(int value) {
-            out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+            write(ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
         }
 
         void int64(long value) {
-            out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+            write(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
         }
 
         void bytes(byte[] value) {
             int32(value.length);
-            out.writeBytes(value);
+            write(value);
         }
 
         void text(String value) {
@@ -313,9 +365,31 @@ final class ObjectCodec {
             values.forEach(element);
         }
 
+        private void write(byte[] bytes) {
+            try {
+                out.write(bytes);
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+
         byte[] finish() {
-            int32(Checksums.crc32c(out.toByteArray(), 0, out.size()));
-            return out.toByteArray();
+            try {
+                out.close();
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+            out = object;
+            int32(Checksums.crc32c(object.toByteArray(), 0, object.size()));
+            return object.toByteArray();
+        }
+    }
+
+    /** Uses the fastest level, because an image can be stored every second. */
+    private static final class FastDeflaterStream extends DeflaterOutputStream {
+        FastDeflaterStream(OutputStream target) {
+            super(target);
+            def.setLevel(Deflater.BEST_SPEED);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
  * @param created when the image was read from the metadata. It is stored in milliseconds.
  * @param groups all shard groups of the image, including groups without a manifest
  * @param content the encoded cluster image, which this module does not interpret
+ * @param compressed whether the image and its copies are stored in the compressed format
  */
 public record StoredImage(
         String cluster,
@@ -21,7 +22,8 @@ public record StoredImage(
         Instant created,
         DeploymentKind kind,
         List<ShardGroupId> groups,
-        ByteString content) {
+        ByteString content,
+        boolean compressed) {
 
     public StoredImage {
         if (kind == DeploymentKind.STANDALONE) {
@@ -29,6 +31,17 @@ public record StoredImage(
         }
         created = Instant.ofEpochMilli(created.toEpochMilli());
         groups = List.copyOf(groups);
+    }
+
+    /** Creates an image that is stored uncompressed. */
+    public StoredImage(
+            String cluster,
+            long metaEpoch,
+            Instant created,
+            DeploymentKind kind,
+            List<ShardGroupId> groups,
+            ByteString content) {
+        this(cluster, metaEpoch, created, kind, groups, content, false);
     }
 
     public String key() {

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * @param lastSequence the last event sequence number that the state has assigned, or 0
  * @param blocks every log block of the state, open or sealed, local or in the store. Garbage
  *     collection treats a block that is absent from this list as expired.
+ * @param compressed whether the manifest and its copies are stored in the compressed format
  */
 public record StoredManifest(
         String cluster,
@@ -35,7 +36,8 @@ public record StoredManifest(
         Instant completeUntil,
         long lastSequence,
         List<ManifestFile> files,
-        List<ManifestBlock> blocks) {
+        List<ManifestBlock> blocks,
+        boolean compressed) {
 
     /**
      * One file of a checkpoint, with the fields of the storage module's {@code CheckpointFile}.
@@ -156,16 +158,46 @@ public record StoredManifest(
         blocks = List.copyOf(blocks);
     }
 
+    /** Creates a manifest that is stored uncompressed. */
+    public StoredManifest(
+            String cluster,
+            ShardGroupId group,
+            Epoch epoch,
+            long serial,
+            Lsn lsn,
+            Instant completeUntil,
+            long lastSequence,
+            List<ManifestFile> files,
+            List<ManifestBlock> blocks) {
+        this(cluster, group, epoch, serial, lsn, completeUntil, lastSequence, files, blocks, false);
+    }
+
+    public StoredManifest withCompression(boolean enabled) {
+        return new StoredManifest(
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                completeUntil,
+                lastSequence,
+                files,
+                blocks,
+                enabled);
+    }
+
+    public StoredManifest withCompleteUntil(Instant time) {
+        return new StoredManifest(
+                cluster, group, epoch, serial, lsn, time, lastSequence, files, blocks, compressed);
+    }
+
     public String key() {
         return BucketLayout.manifest(cluster, group, epoch, serial);
     }
 
     /** Returns the manifest for a restore that leaves out some writes after the given time. */
     public StoredManifest completeAtMostUntil(Instant limit) {
-        return limit.isBefore(completeUntil)
-                ? new StoredManifest(
-                        cluster, group, epoch, serial, lsn, limit, lastSequence, files, blocks)
-                : this;
+        return limit.isBefore(completeUntil) ? withCompleteUntil(limit) : this;
     }
 
     /** Returns the entry up to which the files have no erased rows. */

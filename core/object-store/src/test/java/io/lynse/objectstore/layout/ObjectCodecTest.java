@@ -17,11 +17,14 @@ import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import java.util.zip.InflaterInputStream;
 
 class ObjectCodecTest {
     private static final ShardGroupId GROUP = new ShardGroupId("g");
@@ -93,7 +96,7 @@ class ObjectCodecTest {
     }
 
     @Test
-    void aManifestWithAPackHasVersionTwo() {
+    void aManifestWithAPackHasVersionTwoUnlessItIsCompressed() throws IOException {
         byte[] bytes =
                 object(
                         "LYNSEMAN",
@@ -117,6 +120,36 @@ class ObjectCodecTest {
         StoredManifest manifest = StoredManifest.decode(bytes, "key");
         assertThat(manifest.files()).containsExactly(new ManifestFile(FILE, FILE_KEY, 12, 20));
         assertThat(manifest.encode()).isEqualTo(bytes);
+        assertCompresses(manifest.withCompression(true).encode(), 3, bytes);
+    }
+
+    @Test
+    void copiesOfCompressedObjectsStayCompressed() throws IOException {
+        var image =
+                new StoredImage(
+                        "c",
+                        12,
+                        IMAGE.created(),
+                        IMAGE.kind(),
+                        IMAGE.groups(),
+                        IMAGE.content(),
+                        true);
+        assertCompresses(image.encode(), 2, IMAGE.encode());
+        StoredManifest manifest = MANIFEST.withCompression(true).completeAtMostUntil(Instant.EPOCH);
+        assertThat(manifest.compressed()).isTrue();
+        var backup = new StoredBackup("c", "n", Instant.EPOCH, image, List.of(manifest));
+        assertThat(StoredBackup.decode(backup.encode(), "key")).isEqualTo(backup);
+    }
+
+    private static void assertCompresses(byte[] compressed, int version, byte[] plain)
+            throws IOException {
+        assertThat(ByteBuffer.wrap(compressed).getInt(8)).isEqualTo(version);
+        try (var body =
+                new InflaterInputStream(
+                        new ByteArrayInputStream(compressed, 12, compressed.length - 16))) {
+            assertThat(body.readAllBytes())
+                    .isEqualTo(Arrays.copyOfRange(plain, 12, plain.length - 4));
+        }
     }
 
     @Test
@@ -140,6 +173,7 @@ class ObjectCodecTest {
     @Test
     void rejectsInvalidFieldsDespiteAValidChecksum() {
         assertRejected(IMAGE.encode(), StoreFailure.CORRUPT);
+        assertRejected(object("LYNSEMAN", 3, "no zlib stream"), StoreFailure.CORRUPT);
         assertRejected(object("LYNSEMAN", 1, Integer.MAX_VALUE), StoreFailure.CORRUPT);
         assertRejected(
                 object(
@@ -164,7 +198,7 @@ class ObjectCodecTest {
 
     @Test
     void aNewerVersionIsNotReportedAsCorruption() {
-        assertRejected(object("LYNSEMAN", 3), StoreFailure.MISCONFIGURED);
+        assertRejected(object("LYNSEMAN", 4), StoreFailure.MISCONFIGURED);
     }
 
     private static void assertRejected(byte[] bytes, StoreFailure expected) {

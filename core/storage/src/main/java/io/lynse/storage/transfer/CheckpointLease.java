@@ -24,8 +24,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 
@@ -60,7 +62,7 @@ public final class CheckpointLease implements Checkpoints.Lease, AutoCloseable {
         catalog = CatalogFile.encode(retained.image(), retained::flushedLsn, Lsn.NONE, _ -> 0L);
     }
 
-    /** Builds the manifest. Reads the log prefixes in full, and the footer of every other file. */
+    /** Builds the manifest. Reads the log prefixes in full. The pins list all other files. */
     void buildManifest(WriteAheadLog wal) {
         var files = new ArrayList<CheckpointFile>();
         files.add(
@@ -79,7 +81,12 @@ public final class CheckpointLease implements Checkpoints.Lease, AutoCloseable {
                                 part.bytes(),
                                 crc(directory.resolve(path), part.bytes())));
             }
-            for (Map.Entry<CollectionId, CommitPin> commit : retained.commits().entrySet()) {
+            // Collections of a similar age share packs, and consecutive ids compress well.
+            var commits =
+                    new TreeMap<CollectionId, CommitPin>(
+                            Comparator.comparingLong(CollectionId::value));
+            commits.putAll(retained.commits());
+            for (Map.Entry<CollectionId, CommitPin> commit : commits.entrySet()) {
                 files.addAll(
                         commit.getValue()
                                 .files(DirectoryLayout.COLLECTIONS + "/" + commit.getKey() + "/"));

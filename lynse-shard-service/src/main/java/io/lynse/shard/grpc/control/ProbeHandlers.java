@@ -161,7 +161,10 @@ public final class ProbeHandlers {
         // it. Ignore the lease of another cluster that once had a node at this address.
         if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
             leases.observe(lease);
-            if (request.getPacksSupported()) membership.confirmPackSupport();
+            membership.observeClusterLevel(request.getFormatLevel());
+            // Release 0.5.0 sends no level.
+            if (request.getPacksSupported())
+                membership.observeClusterLevel(FormatLevel.PACKS.number());
         }
         return view;
     }

@@ -13,6 +13,8 @@ import io.lynse.model.request.Deadline;
 import io.lynse.model.row.Ids;
 import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.shard.entry.EncodedEntry;
@@ -37,8 +39,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The formats that no request asks for start only in new data, or after finalize-upgrade. */
 class FinalizeUpgradeIT {
@@ -85,11 +91,13 @@ class FinalizeUpgradeIT {
                     .until(() -> restored.api().get("/readyz").status() == 200);
             assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
-        // A crash directly after the installation leaves these markers.
+        // With a manifest of release 0.6.0, a crash after the installation leaves these markers.
+        Files.delete(directory.resolve("b/finalized-" + FormatLevel.MANY_COLLECTIONS.number()));
         Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT.number()));
         Files.write(directory.resolve("b/restoring"), new byte[0]);
         try (Server restarted = node("b", store())) {
-            assertThat(restarted.api().metric("lynse_upgrade_finalized")).isOne();
+            assertThat(new Commands(restarted.api()).run("status"))
+                    .contains("can run: 0.6.0", PENDING);
         }
     }
 
@@ -114,6 +122,7 @@ class FinalizeUpgradeIT {
                 level++) Files.delete(directory.resolve("a/finalized-" + level));
         try (Server upgraded = node("a", store())) {
             assertThat(uploadsPacks(upgraded.api())).isTrue();
+            assertThat(compressionFlags()).containsOnly(false);
             assertThat(new Commands(upgraded.api()).run("status"))
                     .contains("can run: 0.5.0", PENDING);
             assertFinalizes(upgraded);
@@ -217,6 +226,7 @@ class FinalizeUpgradeIT {
                 .contains("finalize-upgrade");
         assertThat(storedOfTwoPushes(server.api(), word)).isEqualTo(2);
         assertThat(commitsLogLayout(server.api())).as("log layout").isFalse();
+        assertThat(compressionFlags()).containsOnly(false);
         assertThat(server.api().metric("lynse_upgrade_finalized")).isZero();
         assertThat(new Commands(server.api()).run("status")).contains(PENDING);
     }
@@ -230,7 +240,10 @@ class FinalizeUpgradeIT {
         assertThat(mergesBatches(server)).isTrue();
         assertThat(storedOfTwoPushes(api, "finalized")).isOne();
         await().atMost(Server.TIMEOUT).until(() -> commitsLogLayout(api));
-        assertThat(lynse.run("status")).contains("can run: 0.6.0").doesNotContain(PENDING);
+        assertThat(compressionFlags()).containsOnly(true);
+        assertThat(lynse.run("status"))
+                .contains("can run: " + FormatLevel.CURRENT.release())
+                .doesNotContain(PENDING);
         await().atMost(Server.TIMEOUT)
                 .until(
                         () ->
@@ -268,6 +281,21 @@ class FinalizeUpgradeIT {
             }
         }
         return false;
+    }
+
+    /** Returns whether each manifest and the image of the newest backup are compressed. */
+    private List<Boolean> compressionFlags() {
+        var reader = new BucketReader(new DirectoryObjectStore(bucket));
+        var backups = new ArrayList<StoredBackup>();
+        for (String cluster : reader.clusterIds()) {
+            for (String name : reader.backupNames(cluster))
+                backups.add(reader.backup(cluster, name).orElseThrow());
+        }
+        StoredBackup newest = Collections.max(backups, Comparator.comparing(StoredBackup::created));
+        return Stream.concat(
+                        newest.manifests().stream().map(StoredManifest::compressed),
+                        Stream.ofNullable(newest.image()).map(StoredImage::compressed))
+                .toList();
     }
 
     private static boolean mergesBatches(Server server) {

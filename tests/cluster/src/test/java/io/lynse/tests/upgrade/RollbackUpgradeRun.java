@@ -3,6 +3,7 @@ package io.lynse.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.model.version.FormatLevel;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
@@ -89,7 +90,8 @@ class RollbackUpgradeRun {
                         .pollInterval(Duration.ofSeconds(1))
                         .until(() -> hasPacks(directory));
                 load.awaitProgress();
-                for (Node node : cluster.nodes()) assertOldestRelease(node, "0.6.0");
+                for (Node node : cluster.nodes())
+                    assertOldestRelease(node, FormatLevel.CURRENT.release());
                 System.out.printf(
                         "upgrade, rollback and finalization: %d requests%n", load.requests());
             }
@@ -125,7 +127,7 @@ class RollbackUpgradeRun {
             rows.add(4);
             backUp(node, directory, "finalized");
             assertThat(hasPacks(directory)).isTrue();
-            assertOldestRelease(node, "0.6.0");
+            assertOldestRelease(node, FormatLevel.CURRENT.release());
             verifyAll();
         }
     }
