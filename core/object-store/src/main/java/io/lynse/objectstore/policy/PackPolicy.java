@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Decides which files of a checkpoint share an object, and which stored objects stay in use.
@@ -62,15 +63,16 @@ public final class PackPolicy {
      * Returns the entries that the next manifest keeps.
      *
      * @param live the stored files that the next checkpoint also has
-     * @param purge whether to retire every pack with dead space
+     * @param purge selects the keys of the packs that must have no dead space
      */
-    List<ManifestFile> reusable(List<ManifestFile> live, boolean purge) {
+    List<ManifestFile> reusable(List<ManifestFile> live, Predicate<String> purge) {
         var kept = new ArrayList<ManifestFile>();
         var small = new TreeMap<FileKind, List<List<ManifestFile>>>();
         for (List<ManifestFile> object : StoredManifest.byObject(live)) {
             FileKind kind = kind(object.getFirst().file());
             long liveBytes = bytes(object);
-            long deadBytesMax = kind == FileKind.ROWS && !purge ? liveBytes : 0;
+            long deadBytesMax =
+                    kind == FileKind.ROWS && !purge.test(object.getFirst().key()) ? liveBytes : 0;
             if (object.getFirst().objectBytes() - liveBytes > deadBytesMax) continue;
             if (kind == FileKind.SEPARATE || liveBytes >= PACK_BYTES_MAX / 2) kept.addAll(object);
             else small.computeIfAbsent(kind, _ -> new ArrayList<>()).add(object);
@@ -110,7 +112,7 @@ public final class PackPolicy {
         return objects;
     }
 
-    private static long bytes(List<ManifestFile> files) {
+    static long bytes(List<ManifestFile> files) {
         return files.stream().mapToLong(each -> each.file().bytes()).sum();
     }
 }

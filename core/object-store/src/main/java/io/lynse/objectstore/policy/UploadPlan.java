@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -58,24 +60,29 @@ public final class UploadPlan {
     private final List<ManifestFile> files;
     private final Set<String> missingKeys;
 
+    /** The directories of the live and dead files of each pack. Inherited dead space is unknown. */
+    private final Map<String, Set<String>> directoriesByKey;
+
     private UploadPlan(
             String cluster,
             ShardGroupId group,
             Epoch epoch,
             long serial,
             List<ManifestFile> files,
-            Set<String> missingKeys) {
+            Set<String> missingKeys,
+            Map<String, Set<String>> directoriesByKey) {
         this.cluster = cluster;
         this.group = group;
         this.epoch = epoch;
         this.serial = serial;
         this.files = files;
         this.missingKeys = missingKeys;
+        this.directoriesByKey = directoriesByKey;
     }
 
     /** Returns the state before the first attempt of an epoch. Call it only once per epoch. */
     public static UploadPlan start(String cluster, ShardGroupId group, Epoch epoch) {
-        return new UploadPlan(cluster, group, epoch, 0, List.of(), Set.of());
+        return new UploadPlan(cluster, group, epoch, 0, List.of(), Set.of(), Map.of());
     }
 
     /** Returns whether the epoch has had an attempt. */
@@ -86,7 +93,14 @@ public final class UploadPlan {
     /** Returns a plan whose first attempt reuses a manifest that {@link EpochHandover#isFinal}. */
     public UploadPlan inheriting(StoredManifest manifest) {
         if (hasStarted()) throw new IllegalStateException("the epoch has already had an attempt");
-        return new UploadPlan(cluster, group, epoch, serial, manifest.files(), Set.of());
+        return new UploadPlan(
+                cluster,
+                group,
+                epoch,
+                serial,
+                manifest.files(),
+                Set.of(),
+                directoriesOf(manifest.files()));
     }
 
     /** Returns the plan of the next attempt, whether this attempt has succeeded or failed. */
@@ -100,9 +114,10 @@ public final class UploadPlan {
      * @param erased the member had completed the erasures up to this entry before the checkpoint
      */
     public UploadPlan next(List<CheckpointFileInfo> checkpoint, PackPolicy policy, Lsn erased) {
-        boolean purge =
-                dropsCollection(checkpoint)
-                        || erased.compareTo(StoredManifest.erasedLsn(files)) > 0;
+        Predicate<String> purge =
+                erased.compareTo(StoredManifest.erasedLsn(files)) > 0
+                        ? _ -> true
+                        : mayHaveDroppedRows(checkpoint);
         var added = new LinkedHashSet<>(checkpoint);
         // EpochHandover needs a new catalog from every attempt. Sorting by key keeps files of a
         // similar age together.
@@ -145,16 +160,43 @@ public final class UploadPlan {
         }
         List<ManifestFile> planned =
                 checkpoint.stream().map(file -> Objects.requireNonNull(entries.get(file))).toList();
-        return new UploadPlan(cluster, group, epoch, serial + 1, planned, missing);
+        return new UploadPlan(
+                cluster, group, epoch, serial + 1, planned, missing, directoriesOf(planned));
     }
 
-    /** The rows of a dropped collection can be in the dead space of any pack. */
-    private boolean dropsCollection(List<CheckpointFileInfo> checkpoint) {
+    /** Returns a test for the keys of objects that can have rows of a newly dropped collection. */
+    private Predicate<String> mayHaveDroppedRows(List<CheckpointFileInfo> checkpoint) {
         Set<String> kept =
                 checkpoint.stream().map(UploadPlan::directory).collect(Collectors.toSet());
-        return files.stream()
-                .map(each -> directory(each.file()))
-                .anyMatch(each -> each.startsWith("collections/") && !kept.contains(each));
+        Set<String> dropped =
+                files.stream()
+                        .map(each -> directory(each.file()))
+                        .filter(each -> each.startsWith("collections/") && !kept.contains(each))
+                        .collect(Collectors.toSet());
+        if (dropped.isEmpty()) return _ -> false;
+        return key -> {
+            Set<String> directories = directoriesByKey.get(key);
+            return directories == null || directories.stream().anyMatch(dropped::contains);
+        };
+    }
+
+    /** Returns the {@link #directoriesByKey} of the next plan. */
+    private Map<String, Set<String>> directoriesOf(List<ManifestFile> planned) {
+        var next = new HashMap<String, Set<String>>();
+        for (List<ManifestFile> object : StoredManifest.byObject(planned)) {
+            ManifestFile first = object.getFirst();
+            Set<String> known = directoriesByKey.get(first.key());
+            if (known != null) {
+                next.put(first.key(), known);
+            } else if (first.isPacked() && PackPolicy.bytes(object) == first.objectBytes()) {
+                next.put(
+                        first.key(),
+                        object.stream()
+                                .map(each -> directory(each.file()))
+                                .collect(Collectors.toUnmodifiableSet()));
+            }
+        }
+        return next;
     }
 
     private static String directory(CheckpointFileInfo file) {
@@ -165,14 +207,14 @@ public final class UploadPlan {
     public UploadPlan uploaded(Set<String> keys) {
         var missing = new HashSet<>(missingKeys);
         missing.removeAll(keys);
-        return new UploadPlan(cluster, group, epoch, serial, files, missing);
+        return new UploadPlan(cluster, group, epoch, serial, files, missing, directoriesByKey);
     }
 
     /** Returns the plan after the store has lost files. The next attempt uploads them again. */
     public UploadPlan lost(Set<String> keys) {
         var missing = new HashSet<>(missingKeys);
         missing.addAll(keys);
-        return new UploadPlan(cluster, group, epoch, serial, files, missing);
+        return new UploadPlan(cluster, group, epoch, serial, files, missing, directoriesByKey);
     }
 
     /**

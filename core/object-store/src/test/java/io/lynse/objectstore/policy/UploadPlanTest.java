@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 class UploadPlanTest {
@@ -124,6 +125,71 @@ class UploadPlanTest {
         assertThat(plan.files().getFirst().objectBytes()).isEqualTo(101);
         assertThat(plan.next(List.of(kept), policy).files().getFirst().objectBytes())
                 .isEqualTo(100);
+    }
+
+    @Test
+    void aDropRetiresOnlyThePacksOfItsCollection() {
+        var policy = new PackPolicy(_ -> FileKind.ROWS);
+        List<CheckpointFileInfo> files = smallCollections(1_000);
+        UploadPlan plan = complete(START.next(files, policy));
+        files.removeIf(file -> file.path().endsWith("segments_1"));
+        plan = complete(plan.next(files, policy));
+        StoredManifest stored = plan.manifest(new Lsn(1), Instant.EPOCH, 0, List.of());
+        assertThat(stored.objects()).hasSizeGreaterThan(5);
+
+        files.removeIf(file -> file.path().startsWith("collections/7/"));
+
+        assertThat(plan.next(files, policy).missing()).hasSize(1);
+        UploadPlan restarted =
+                UploadPlan.start("c", stored.group(), new Epoch(2)).inheriting(stored);
+        assertThat(
+                        restarted.next(files, policy).missing().stream()
+                                .mapToInt(object -> object.files().size())
+                                .sum())
+                .as("uploaded files if the dead space is unknown")
+                .isEqualTo(files.size());
+    }
+
+    @Test
+    void aCompressedManifestTakesLessThan100BytesPerCollection() {
+        int collections = 20_000;
+        StoredManifest manifest =
+                complete(
+                                UploadPlan.start(
+                                                new UUID(1, 2).toString(),
+                                                BucketLayout.STANDALONE_GROUP,
+                                                new Epoch(1))
+                                        .next(
+                                                smallCollections(collections),
+                                                new PackPolicy(_ -> FileKind.ROWS)))
+                        .manifest(new Lsn(1), Instant.EPOCH, 0, List.of())
+                        .withCompression(true);
+        byte[] bytes = manifest.encode();
+
+        assertThat(bytes.length).isLessThan(100 * collections);
+        StoredManifest decoded = StoredManifest.decode(bytes, "key");
+        assertThat(decoded).isEqualTo(manifest);
+        assertThat(decoded.files().get(1).key()).isSameAs(decoded.files().getFirst().key());
+    }
+
+    private static List<CheckpointFileInfo> smallCollections(int count) {
+        var random = new Random(1);
+        var files = new ArrayList<CheckpointFileInfo>();
+        for (int id = 0; id < count; id++) {
+            for (String name : List.of("_0.cfe", "_0.cfs", "_0.si", "segments_1")) {
+                int bytes =
+                        name.endsWith("cfs")
+                                ? random.nextInt(60_000, 80_000)
+                                : random.nextInt(400, 420);
+                files.add(
+                        new CheckpointFileInfo(
+                                "collections/" + id + "/" + name,
+                                bytes,
+                                bytes - 8,
+                                random.nextInt()));
+            }
+        }
+        return files;
     }
 
     private static UploadPlan complete(UploadPlan plan) {
