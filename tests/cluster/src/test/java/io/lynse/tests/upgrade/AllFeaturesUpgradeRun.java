@@ -108,13 +108,22 @@ class AllFeaturesUpgradeRun {
         upgrade("0.4.0", configureRelease040Features());
     }
 
-    /** Also rolls back every node, and restores backups across the two releases. */
     @Test
     void fromRelease050() throws IOException {
-        Path previous = installation("0.5.0");
+        upgradeAndRollBack("0.5.0");
+    }
+
+    @Test
+    void fromRelease060() throws IOException {
+        upgradeAndRollBack("0.6.0");
+    }
+
+    /** Also rolls back every node, and restores backups across the two releases. */
+    private void upgradeAndRollBack(String release) throws IOException {
+        Path previous = installation(release);
         var added =
                 new Release050Features(
-                        cluster, balancer, qdrantBalancer, configureRelease040Features());
+                        cluster, balancer, qdrantBalancer, configureRelease040Features(), release);
         startWithData(previous, added);
 
         Backup upgraded;
@@ -124,7 +133,7 @@ class AllFeaturesUpgradeRun {
             restartAll(current, "upgrading", added, load);
             added.continueAfterUpgrade();
             upgraded = backUp("upgraded", added);
-            assertCanRollBackTo("0.5.0");
+            assertCanRollBackTo(release);
 
             restartAll(previous, "rolling-back", added, load);
             added.continueAfterRollback();
@@ -133,7 +142,7 @@ class AllFeaturesUpgradeRun {
 
             restartAll(current, "upgrading-again", added, load);
             added.continueAfterUpgrade();
-            assertCanRollBackTo("0.5.0");
+            assertCanRollBackTo(release);
             finalizeUpgrade(added, load);
         }
         Backup finalized = backUp("finalized", added);
@@ -191,10 +200,13 @@ class AllFeaturesUpgradeRun {
         for (Node node : cluster.nodes())
             await().atMost(TIMEOUT).until(() -> formatLevel(node) == FormatLevel.CURRENT.number());
         added.continueAfterFinalization();
-        await("a restore point with packs")
+        await("a compressed restore point with packs")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(() -> RemoteBlocks.hasPacks(store));
+                .until(
+                        () ->
+                                RemoteBlocks.hasPacks(store)
+                                        && RemoteBlocks.hasCompressedManifest(store));
         load.awaitProgress();
         RemoteBlocks.awaitMore(cluster, store);
         System.out.printf("upgrade with all features: %d requests%n", load.requests());
@@ -318,6 +330,7 @@ class AllFeaturesUpgradeRun {
         assertThat(RemoteBlocks.hasPacks(store))
                 .as("packs before the finalization")
                 .isEqualTo(supported.contains(FormatLevel.PACKS.release()));
+        assertThat(RemoteBlocks.hasCompressedManifest(store)).isFalse();
     }
 
     private static int formatLevel(Node node) throws IOException {

@@ -34,13 +34,19 @@ final class Release050Features implements AddedFeatures {
     private final IndexedArticles articles;
     private final AgentLogs agent;
     private final NumberedRows recreated;
+
+    /** Release 0.6.0 already has index files, erasure and the removal of vectors. */
+    private final boolean fromRelease050;
+
     private int generation;
 
     Release050Features(
             EqualCluster cluster,
             RoundRobin client,
             RoundRobin qdrantClient,
-            Release040Features earlier) {
+            Release040Features earlier,
+            String previousRelease) {
+        fromRelease050 = previousRelease.equals("0.5.0");
         this.cluster = cluster;
         this.client = client;
         this.earlier = earlier;
@@ -82,15 +88,24 @@ final class Release050Features implements AddedFeatures {
             eventually(
                     () ->
                             assertThat(derivedFiles(node, "index"))
-                                    .as("the field, text and sparse indexes of " + node.name())
-                                    .hasSizeGreaterThanOrEqualTo(3));
+                                    .as("the index files of " + node.name())
+                                    .isNotEmpty());
             Path collection = derivedFiles(node, "index").getFirst().getParent();
             eventually(
                     () ->
                             assertThat(derivedFiles(node, "graph"))
                                     .anyMatch(file -> file.startsWith(collection)));
         }
+        eventually(
+                () ->
+                        assertThat(
+                                        client.call("/list_indexes", IndexedArticles.NATIVE_NAME)
+                                                .required("indexes"))
+                                .as("the graphs, and the field, text and sparse indexes")
+                                .filteredOn(index -> index.required("indexed_rows").asLong() > 0)
+                                .hasSizeGreaterThanOrEqualTo(5));
         reviseArticles();
+        if (!fromRelease050) return;
         assertNeedsFinalization("/erase", Map.of());
         assertNeedsFinalization("/remove_vector_field", Map.of("field_name", "default"));
         assertNeedsFinalization(
@@ -102,6 +117,7 @@ final class Release050Features implements AddedFeatures {
      */
     void continueAfterRollback() throws IOException {
         reviseArticles();
+        if (!fromRelease050) return;
         for (Node node : cluster.nodes()) assertThat(derivedFiles(node, "(index|graph)")).isEmpty();
     }
 

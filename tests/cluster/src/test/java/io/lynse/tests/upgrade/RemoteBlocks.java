@@ -47,13 +47,20 @@ final class RemoteBlocks {
 
     /** Returns whether any restore point has a pack. */
     static boolean hasPacks(Path store) {
+        return restorePoints(store).anyMatch(StoredManifest::hasPacks);
+    }
+
+    static boolean hasCompressedManifest(Path store) {
+        return restorePoints(store).anyMatch(StoredManifest::compressed);
+    }
+
+    private static Stream<StoredManifest> restorePoints(Path store) {
         var reader = new BucketReader(new DirectoryObjectStore(store));
         return reader
                 .latestState(reader.clusterIds().getFirst(), Instant.now())
                 .orElseThrow()
                 .manifests()
-                .stream()
-                .anyMatch(StoredManifest::hasPacks);
+                .stream();
     }
 
     static List<Path> files(Path directory, Predicate<String> selected) {
