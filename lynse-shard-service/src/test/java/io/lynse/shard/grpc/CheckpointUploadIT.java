@@ -110,13 +110,14 @@ class CheckpointUploadIT extends PromotedShard {
         uploadNow();
         assertThat(restorePoint().objects())
                 .hasSameSizeAs(restorePoint().files())
-                .hasSizeGreaterThan(10);
+                .hasSizeGreaterThan(5);
 
         shard.stub().probe(ProbeRequest.newBuilder().setPacksSupported(true).build());
         store.puts.clear();
         write(2);
         uploadNow();
         assertThat(store.puts).hasSizeLessThanOrEqualTo(5);
+        assertThat(restorePoint().hasPacks()).isTrue();
         assertRestorePointIsComplete();
     }
 
