@@ -56,7 +56,8 @@ final class Footprint {
             int dimension,
             IndexMode mode,
             IndexParameters parameters) {
-        bytes.merge(Resource.CODE_INDEX_MEMORY, rows * codeBytes(mode, dimension), Long::sum);
+        bytes.merge(Resource.DISK, rows * codeBytes(mode, dimension), Long::sum);
+        bytes.merge(Resource.CODE_INDEX_MEMORY, rows * codeHeapBytes(mode, dimension), Long::sum);
         if (!mode.usesGraph()) return;
         boolean usesSigns =
                 dimension >= SIGN_DIMENSION_MIN
@@ -74,6 +75,17 @@ final class Footprint {
 
     private static long linkBytes(IndexParameters parameters) {
         return 8L * parameters.intValue(IndexParameter.M, DEFAULT_M) + 4;
+    }
+
+    /**
+     * Returns the heap of a build, which exceeds that of the index. Only packed bits are not
+     * mapped.
+     */
+    private static long codeHeapBytes(IndexMode mode, int dimension) {
+        if (!mode.usesCodes()) return 0;
+        long bits = hasGraphCodes(mode) ? 0 : dimension / 8;
+        if (mode.family() == IndexMode.Family.FLAT) return bits + 8;
+        return bits + (mode.family() == IndexMode.Family.SPANN ? 44 : 32);
     }
 
     private static long codeBytes(IndexMode mode, int dimension) {

@@ -102,9 +102,10 @@ class CapacityPolicyTest {
         "HNSW-COS,       {\"m\":32}, 676, 1,  0",
         "HNSW-L2, {\"on_disk\":1}, 212, 1,  0",
         "HNSW-L1,        {},         132, 1,  0",
-        "IVF-L2,         {},         0,   0,  212",
-        "SPANN-L2-SQ8,   {},         0,   0,  808",
-        "FLAT-L2-RABITQ, {},         0,   0,  68"
+        "IVF-L2,         {},         0, 0, 32",
+        "SPANN-L2-SQ8,   {},         0, 0, 44",
+        "FLAT-L2-RABITQ, {},         0, 0, 8",
+        "FLAT-HAMMING-BINARY, {}, 0, 0, 56"
     })
     void theIndexDecidesTheMemoryPerRow(
             String mode, String parameters, long graph, long heap, long codes) {

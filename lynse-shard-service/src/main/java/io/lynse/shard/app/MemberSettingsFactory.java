@@ -4,7 +4,7 @@ import io.lynse.config.settings.LogApiSettings;
 import io.lynse.config.settings.ShardSettings;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.IndexMemory;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.member.MemberSettings;

@@ -17,10 +17,10 @@ import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.search.ApproximateIndex;
 import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.BatchPlan;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.vector.hnsw.IndexStats;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -71,7 +71,7 @@ final class CollectionReader {
     private final OpenCollections collections;
     private final Searcher searcher;
     private final ApproximateIndexes approximateIndexes;
-    private final QuantizedVectorCache quantizedVectors;
+    private final VectorQuantizer quantizedVectors;
     private final SegmentIndexCache indexes;
     private final NamedVectorSearcher namedVectors;
     private final SparseSearcher sparse;
@@ -416,18 +416,11 @@ final class CollectionReader {
     }
 
     ScanCost scanCost(CollectionId id) {
-        return views.withView(id, (info, view) -> quantizedVectors.cost(view));
+        return views.withView(id, (info, view) -> ScanCost.of(view, quantizedVectors));
     }
 
     IndexStats indexStats(CollectionId id) {
-        return views.withView(
-                id,
-                (info, view) -> {
-                    Collection collection = collections.get(id);
-                    long unlinked = collection.indexProgress(view).unlinked();
-                    return new IndexStats(
-                            collection.indexState(), collection.indexBuilds(), unlinked);
-                });
+        return views.withView(id, (info, view) -> collections.get(id).indexStats(view));
     }
 
     /**

@@ -8,8 +8,8 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.read.PurgeScan;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.SparseStatistics;
@@ -693,7 +693,7 @@ public final class Engine implements AutoCloseable {
         dataset().collections.get(id).requestFlush();
     }
 
-    public QuantizedVectorCache quantizedCache() {
+    public VectorQuantizer quantizer() {
         return resources.quantizedVectors;
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.engine;
 
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.derived.files.StoredIndexes;
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexStats;
@@ -37,8 +38,7 @@ public final class EngineIndexes {
 
     /** Returns the current state of the collection's index. */
     public IndexState state(CollectionId id) {
-        VectorDataset dataset = dataset();
-        return dataset.collections.get(id).indexState().and(dataset.codeIndexer.state(id));
+        return dataset().collections.get(id).indexState();
     }
 
     /**
@@ -50,14 +50,7 @@ public final class EngineIndexes {
         VectorDataset dataset = dataset();
         var collection = dataset.collections.get(id);
         try (var view = collection.view()) {
-            IndexState graph = collection.indexProgress(view);
-            IndexState codes = dataset.codeIndexer.progress(id, view);
-            IndexState all =
-                    graph.and(codes).and(collection.storedIndexes().state(view.counts().live()));
-            if (codes.phase() == IndexState.Phase.NONE) return all;
-            // The vector index that covers fewer rows determines the count.
-            long linked = Math.min(all.linked(), codes.linked());
-            return new IndexState(all.phase(), all.rows(), linked, all.problem());
+            return collection.indexProgress(view);
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         } catch (InternalError unreadable) {
@@ -123,28 +116,17 @@ public final class EngineIndexes {
      *     collection is dropped. The state's phase gives the outcome.
      */
     public CompletableFuture<IndexState> built(CollectionId id) {
-        VectorDataset dataset = dataset();
-        return dataset.collections
-                .get(id)
-                .indexBuilt()
-                .thenCombine(dataset.codeIndexer.built(id), IndexState::and);
+        return dataset().collections.get(id).indexBuilt();
     }
 
     /** Like {@link #built}, but does not wait for a graph. */
     public CompletableFuture<IndexState> codesBuilt(CollectionId id) {
-        return dataset().codeIndexer.built(id);
+        return dataset().collections.get(id).codesBuilt();
     }
 
     /** Returns statistics for the collection's index. Does not block. */
     public IndexStats stats(CollectionId id) {
-        VectorDataset dataset = dataset();
-        IndexStats graph = dataset.reads.indexStats(id);
-        IndexState codes = dataset.codeIndexer.state(id);
-        IndexState vectors = graph.state().and(codes);
-        return new IndexStats(
-                vectors.orProblem(stored(id).state(vectors.rows()).problem()),
-                graph.builds(),
-                graph.unlinked() + codes.unlinked());
+        return dataset().reads.indexStats(id);
     }
 
     /**
@@ -153,7 +135,7 @@ public final class EngineIndexes {
      */
     public long bytes() {
         return resources.quantizedVectors.bytes()
-                + resources.codeIndexes.bytes()
+                + resources.codeIndexes.usage().bytes()
                 + resources.graphBuilds.loadedBytes();
     }
 
@@ -167,6 +149,10 @@ public final class EngineIndexes {
     /** Returns the heap in bytes that one graph build may use. */
     public long heapMax() {
         return resources.graphBuilds.heapMax();
+    }
+
+    public DerivedIndexes derived(CollectionId id) {
+        return dataset().collections.get(id).derivedIndexes();
     }
 
     public StoredIndexes stored(CollectionId id) {

@@ -7,12 +7,13 @@ import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.named.NamedVectorSearcher;
+import io.lynse.engine.resources.IndexBudget;
 import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.FilterCodeCache;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.warmup.ReadLoad;
 import io.lynse.files.MappingBudget;
 import io.lynse.memory.MemoryPlan;
@@ -46,7 +47,7 @@ public final class EngineResources implements AutoCloseable {
     final StorageResources storage;
     final FlushResources flushes;
     final ComputePool searchPool;
-    final QuantizedVectorCache quantizedVectors;
+    final VectorQuantizer quantizedVectors;
 
     /** Counts the rows that scoring requests have read and scored. */
     public final LongAdder scoredRows = new LongAdder();
@@ -56,18 +57,15 @@ public final class EngineResources implements AutoCloseable {
     final ApproximateIndexes approximateIndexes;
     final NamedVectorSearcher namedVectors;
     public final SegmentIndexCache segmentIndexes;
-    final SegmentIndexCache codeIndexes;
+    final IndexBudget codeIndexes;
     public final FilterCache filters;
     public final FilterCodeCache filterCodes =
             new FilterCodeCache(MemoryPlan.ofThisProcess().bytesMax(MemoryUse.FILTER_CODE_CACHE));
-    final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds;
     final ReadLoad readLoad;
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
 
-    final TaskPool indexFileLoads = TaskPool.fixed("lynse-index-load", 1);
-    final TaskPool indexFileBuilds = TaskPool.lowPriority("lynse-field-index");
     private final PeriodicTask mappingChecks =
             new PeriodicTask(
                     "lynse-mappings",
@@ -112,7 +110,7 @@ public final class EngineResources implements AutoCloseable {
         this.indexDecoder = indexDecoder;
         IndexMemory memory = settings.indexMemory();
         segmentIndexes = new SegmentIndexCache(memory.segmentIndexBytes());
-        codeIndexes = new SegmentIndexCache(MemoryUse.CODE_INDEXES, codeIndexBytesMax);
+        codeIndexes = new IndexBudget(MemoryUse.CODE_INDEXES, codeIndexBytesMax);
         filters = new FilterCache(segmentIndexes);
         storage = new StorageResources(settings.scrubBytesPerSecond(), settings.scrubInterval());
         flushes =
@@ -124,7 +122,7 @@ public final class EngineResources implements AutoCloseable {
         searchPool =
                 new ComputePool("lynse-compute-", scheduler(settings), settings.searchQueueMax());
         quantizedVectors =
-                new QuantizedVectorCache(
+                new VectorQuantizer(
                         settings.kernels()
                                 ? settings.quantization()
                                 : settings.quantization().disabled());
@@ -133,7 +131,7 @@ public final class EngineResources implements AutoCloseable {
                         memory.graphBytes(), memory.graphBuildBytes(), settings.kernels());
         readLoad = new ReadLoad(searchPool.cores(), graphBuilds::isLoadingGraphs, System::nanoTime);
         kernels = kernels(settings);
-        approximateIndexes = new ApproximateIndexes(codeIndexes, kernels);
+        approximateIndexes = new ApproximateIndexes(kernels);
         searcher = new Searcher(searchPool, kernels, quantizedVectors, filterCodes);
         namedVectors =
                 new NamedVectorSearcher(
@@ -168,11 +166,7 @@ public final class EngineResources implements AutoCloseable {
         searchPool.close();
         quantizedVectors.close();
         filterCodes.close();
-        indexFileLoads.close();
-        indexFileBuilds.close();
         segmentIndexes.close();
-        codeIndexChecks.close();
-        codeIndexes.close();
         verifications.close();
         mergeFollowUps.close();
         flushes.close();

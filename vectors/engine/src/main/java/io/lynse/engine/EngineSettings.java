@@ -2,7 +2,7 @@ package io.lynse.engine;
 
 import io.lynse.compute.CoreScheduler;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
 import io.lynse.storage.StorageSettings;

@@ -4,14 +4,14 @@ import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.derived.cache.SegmentIndexKey;
 import io.lynse.engine.derived.codes.CodeIndex;
-import io.lynse.engine.derived.codes.CodeIndexKey;
-import io.lynse.engine.derived.codes.CodeIndexSpec;
-import io.lynse.engine.derived.codes.IndexedVectors;
+import io.lynse.engine.derived.codes.SegmentCodes;
 import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
 import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.engine.multivector.MultivectorIndexKey;
+import io.lynse.engine.vector.codes.CodeIndexKey;
+import io.lynse.engine.vector.codes.CodeIndexSpec;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.vector.hnsw.GraphSearch;
 import io.lynse.engine.vector.hnsw.HnswIndex;
@@ -119,12 +119,7 @@ record IndexSurvey(
         CodeIndexSpec spec = CodeIndexSpec.of(mode, parameters);
         // An exact scan of FLAT-SQ8 stores its codes as a graph without links.
         if (spec == null) return new Progress(State.EXACT, 0, graph(attached, mode).bytes());
-        return codes(
-                CodeIndexKey.of(
-                        field == null
-                                ? IndexedVectors.MAIN
-                                : resources.namedVectors.vectorsOf(field),
-                        spec));
+        return codes(CodeIndexKey.of(attached, spec));
     }
 
     private Progress graph(@Nullable AttachedVectors field, IndexMode mode) {
@@ -142,7 +137,7 @@ record IndexSurvey(
         }
         if (rows == view.counts().live()) return new Progress(State.READY, rows, bytes);
         State state =
-                switch (collection.indexProgress(view).phase()) {
+                switch (collection.graphProgress(view).phase()) {
                     // The phase is NONE during the flush that precedes the first build.
                     case NONE, BUILDING -> State.BUILDING;
                     case FAILED -> State.FAILED;
@@ -158,15 +153,17 @@ record IndexSurvey(
         for (SegmentView segment : view.segments()) {
             if (segment.size() < CodeIndex.ROWS_MIN) continue;
             Progress part =
-                    switch (resources.codeIndexes.status(segment, key)) {
+                    switch (SegmentCodes.status(segment, key)) {
                         case READY ->
                                 new Progress(
                                         State.READY,
                                         liveRows(segment),
-                                        resources.codeIndexes.sizes(segment).getOrDefault(key, 0L));
+                                        SegmentCodes.find(segment, key) instanceof CodeIndex index
+                                                ? index.fileBytes()
+                                                : 0);
                         case PENDING -> new Progress(State.BUILDING, 0, 0);
-                        case REFUSED -> new Progress(State.FAILED, 0, 0);
-                        case IMPOSSIBLE -> NO_INDEX;
+                        case FAILED -> new Progress(State.FAILED, 0, 0);
+                        case NONE -> NO_INDEX;
                     };
             total = total.plus(part);
         }

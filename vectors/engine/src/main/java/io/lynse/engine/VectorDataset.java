@@ -9,7 +9,6 @@ import io.lynse.engine.checksum.RetainedViews;
 import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.derived.codes.CodeIndexer;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
@@ -53,7 +52,6 @@ final class VectorDataset implements Dataset {
     final CollectionScorer scores;
     final WriteFilterGuard writeFilters;
     final RewritePreparer rewrites;
-    final CodeIndexer codeIndexer;
     final ViewRunner views;
     final ChangeLists changes;
     final RowChecksums checksums = new RowChecksums();
@@ -79,8 +77,6 @@ final class VectorDataset implements Dataset {
         flushes = new FlushScheduler(settings.flushThresholds(), resources.flushes, observer);
         var indexFiles =
                 new IndexFileResources(
-                        resources.indexFileLoads.newGroup(),
-                        resources.indexFileBuilds.newGroup(),
                         bytes ->
                                 Watermarks.orDefaults(settings.diskWatermarks(), disk)
                                         .fits(disk.freeBytes(), bytes),
@@ -88,10 +84,13 @@ final class VectorDataset implements Dataset {
                                 disk.freeBytes() - bytes
                                         >= Watermarks.orDefaults(settings.diskWatermarks(), disk)
                                                 .softFreeBytes(),
-                        resources.filters::clear);
+                        resources.codeIndexes);
         indexing =
                 new IndexScheduler(
-                        resources.graphBuilds, resources.mergeFollowUps.newGroup(), indexFiles);
+                        resources.graphBuilds,
+                        resources.mergeFollowUps.newGroup(),
+                        indexFiles,
+                        resources.quantizedVectors);
         verifications = resources.verifications.newGroup();
         collections =
                 new OpenCollections(
@@ -100,19 +99,14 @@ final class VectorDataset implements Dataset {
                         indexing,
                         declarations,
                         settings.verifyOnOpenBytes());
-        changes = new ChangeLists(resources.codeIndexChecks.newGroup());
+        changes = new ChangeLists(resources.mergeFollowUps.newGroup());
         updates = new CollectionUpdates(collections, changes, catalog);
         views = new ViewRunner(updates::catalog, collections, resources);
         reads = new CollectionReader(views, collections, resources);
         scores = new CollectionScorer(views, collections, resources);
         writeFilters = new WriteFilterGuard(views);
         rewrites = new RewritePreparer(collections);
-        codeIndexer =
-                new CodeIndexer(
-                        new CodeIndexedCollections(
-                                updates::catalog, collections, resources.namedVectors),
-                        resources.codeIndexes,
-                        resources.codeIndexChecks.newGroup());
+
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 
@@ -136,7 +130,6 @@ final class VectorDataset implements Dataset {
         indexing.onCheckpointRequest(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications, resources.readLoad::isHigh);
-        codeIndexer.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
@@ -241,7 +234,6 @@ final class VectorDataset implements Dataset {
             resources.warmUpPermit.release();
         }
         changes.close();
-        codeIndexer.close();
         verifications.close();
         collections.close();
         flushes.close();

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.engine.changes.LiveCopy;
 import io.lynse.engine.flush.FlushPhase;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.error.LynseException;
 import io.lynse.model.change.RowChange;
 import io.lynse.model.cluster.Lsn;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;

@@ -70,6 +70,13 @@ public final class TaskPool implements AutoCloseable {
                 1, Thread.ofPlatform().daemon().name(name + "-timer").factory(), workers);
     }
 
+    /** Lets idle threads exit, so that a pool of the whole process needs no closing. */
+    public TaskPool withIdleTimeout() {
+        scheduler.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
+        return this;
+    }
+
     /** Returns a group for one user. Closing the group leaves this pool running. */
     public TaskGroup newGroup() {
         return new TaskGroup(this, () -> {});

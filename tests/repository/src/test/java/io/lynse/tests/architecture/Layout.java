@@ -34,6 +34,7 @@ record Layout(String root) {
                     "engine.vector.kernels",
                     "engine.vector.codes",
                     "engine.vector.ivf",
+                    "engine.vector.quantized",
                     "engine.vector.hnsw",
                     "engine.vector.hnsw.codec",
                     "engine.vector.hnsw.merge",

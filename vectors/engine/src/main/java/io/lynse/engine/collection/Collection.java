@@ -1,15 +1,16 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.derived.files.StoredIndexes;
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.segment.SegmentSet;
-import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
@@ -147,9 +148,8 @@ public final class Collection implements AutoCloseable {
             if (verifyOnOpen) FileChecksumVerifier.check(reader, () -> false);
             SegmentSet stored = SegmentSet.of(reader, dimension, elementType);
             FileChecksumVerifier.check(path, stored, files.initialCommit().counts());
-            files.indexes().start(reader);
             files.eraser().resume();
-            var index = new CollectionIndex(files.merges(), requestedIndex, stored.reader());
+            var index = new CollectionIndex(files, indexScheduler, requestedIndex, stored.reader());
             var commits = new CommitState(files, applied);
             var state =
                     new CollectionState(
@@ -224,8 +224,7 @@ public final class Collection implements AutoCloseable {
      * @return false if the scrub was cancelled or found corruption
      */
     public boolean scrub(ScrubRateLimiter rateLimiter) {
-        files.indexes().verify(rateLimiter);
-        files.merges().graphs().verify(rateLimiter::acquire);
+        files.indexes().verify(rateLimiter::acquire);
         return scrub(CollectionScrub::ofFilesAndRows, rateLimiter);
     }
 
@@ -518,11 +517,14 @@ public final class Collection implements AutoCloseable {
     /** Verifies the derived files soon, because a read has failed unexpectedly. Does not block. */
     public void requestVerification() {
         files.indexes().requestVerification();
-        files.merges().graphs().requestVerification();
     }
 
     /** Returns the field, text and sparse indexes of the large segments. */
     public StoredIndexes storedIndexes() {
+        return files.postings();
+    }
+
+    public DerivedIndexes derivedIndexes() {
         return files.indexes();
     }
 
@@ -530,9 +532,19 @@ public final class Collection implements AutoCloseable {
         return index.state();
     }
 
-    /** Returns the progress of the graph for the live rows of one of this collection's views. */
+    /** Returns the progress of all indexes for the live rows of one of this collection's views. */
     public IndexState indexProgress(ReadView view) {
         return index.progress(view);
+    }
+
+    /** Like {@link #indexProgress}, for the graphs alone. */
+    public IndexState graphProgress(ReadView view) {
+        return index.graphProgress(view);
+    }
+
+    /** Returns whether closing the collection would cancel a merge, or work on an index. */
+    public boolean hasPendingIndexWork() {
+        return index.hasPendingWork();
     }
 
     public boolean isLoadingGraph() {
@@ -553,9 +565,11 @@ public final class Collection implements AutoCloseable {
         }
     }
 
-    /** Returns the graph build counts since the collection was opened. */
-    public GraphBuildCounter.Counts indexBuilds() {
-        return index.builds();
+    /**
+     * Returns the statistics of the indexes. Builds are counted since the collection was opened.
+     */
+    public IndexStats indexStats(ReadView view) {
+        return index.stats(view);
     }
 
     /**
@@ -563,7 +577,12 @@ public final class Collection implements AutoCloseable {
      * collection is closed.
      */
     public CompletableFuture<IndexState> indexBuilt() {
-        return index.built();
+        return index.built().thenCombine(codesBuilt(), IndexState::and);
+    }
+
+    /** Like {@link #indexBuilt}, but does not wait for a graph. */
+    public CompletableFuture<IndexState> codesBuilt() {
+        return index.codesBuilt(this::flush);
     }
 
     /** Publishes the result of a merge and starts the next merge if one is due. */

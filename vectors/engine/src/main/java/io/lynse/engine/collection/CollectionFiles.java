@@ -1,6 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.derived.files.StoredIndexes;
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.segment.SegmentSet;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
@@ -57,7 +58,8 @@ final class CollectionFiles implements AutoCloseable {
     private final IndexWriter writer;
     private final SnapshotDeletionPolicy commits;
     private final GraphMerges merges;
-    private final StoredIndexes indexes;
+    private final DerivedIndexes indexes;
+    private final StoredIndexes postings;
     private final CommitData initialCommit;
     private final SegmentEraser eraser;
 
@@ -67,7 +69,8 @@ final class CollectionFiles implements AutoCloseable {
             IndexWriter writer,
             SnapshotDeletionPolicy commits,
             GraphMerges merges,
-            StoredIndexes indexes,
+            DerivedIndexes indexes,
+            StoredIndexes postings,
             CommitData initialCommit) {
         this.path = path;
         this.directory = directory;
@@ -75,6 +78,7 @@ final class CollectionFiles implements AutoCloseable {
         this.commits = commits;
         this.merges = merges;
         this.indexes = indexes;
+        this.postings = postings;
         this.initialCommit = initialCommit;
         eraser = new SegmentEraser(path, writer, merges);
     }
@@ -97,15 +101,16 @@ final class CollectionFiles implements AutoCloseable {
         AtomicFile.makeDirectory(path);
         var mapped = new LargeWriteDirectory(path);
         var sidecars = new SidecarDirectory(mapped, scheduler.indexFiles().hasSpaceFor());
-        var indexes = new StoredIndexes(sidecars, scheduler.indexFiles());
-        var directory = new CheckedDirectory(new CompoundMergeDirectory(indexes));
+        var indexes = new DerivedIndexes(sidecars, sidecars::deleteOrphans);
+        var postings = new StoredIndexes(indexes, sidecars, scheduler.indexFiles());
+        var directory = new CheckedDirectory(new CompoundMergeDirectory(postings));
         try {
             mapped.setReadAdvice(
                     (_, context) -> Optional.of(RandomAccessReader.readAdvice(context)));
             sidecars.deleteOrphans();
             boolean exists = DirectoryReader.indexExists(directory);
             var buildCounter = new GraphBuildCounter();
-            var merges = new GraphMerges(builds, buildCounter, mergeListener);
+            var merges = new GraphMerges(indexes, builds, buildCounter, mergeListener);
             var commits = new SnapshotDeletionPolicy(new KeepOnlyLastCommitDeletionPolicy());
             var writer =
                     new IndexWriter(
@@ -119,7 +124,7 @@ final class CollectionFiles implements AutoCloseable {
                 CommitData initialCommit =
                         exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NONE;
                 return new CollectionFiles(
-                        path, directory, writer, commits, merges, indexes, initialCommit);
+                        path, directory, writer, commits, merges, indexes, postings, initialCommit);
             } catch (RuntimeException failure) {
                 writer.rollback();
                 throw failure;
@@ -160,7 +165,11 @@ final class CollectionFiles implements AutoCloseable {
         return writer;
     }
 
-    StoredIndexes indexes() {
+    StoredIndexes postings() {
+        return postings;
+    }
+
+    DerivedIndexes indexes() {
         return indexes;
     }
 
@@ -277,7 +286,7 @@ final class CollectionFiles implements AutoCloseable {
     @Override
     public void close() throws IOException {
         indexes.stop();
-        merges.graphs().stop();
+
         try (directory) {
             writer.rollback();
         }
@@ -335,14 +344,17 @@ final class CollectionFiles implements AutoCloseable {
     private static IndexWriterConfig config(
             CollectionCodec codec,
             GraphMerges merges,
-            StoredIndexes indexes,
+            DerivedIndexes indexes,
             SnapshotDeletionPolicy commits) {
         var config = new IndexWriterConfig();
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);
         config.setRAMBufferSizeMB(BUFFER_MIB);
 
-        merges.configure(config, indexes::prepareMerged);
+        merges.configure(
+                config,
+                (segment, merge) ->
+                        indexes.prepareMerged(segment, merge.sourcesOf(segment), merge::isAborted));
         config.setMaxFullFlushMergeWaitMillis(0);
         config.setCheckPendingFlushUpdate(false);
         config.setCommitOnClose(false);

@@ -1,9 +1,11 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.vector.hnsw.GraphBuildCounter;
+import io.lynse.engine.derived.codes.CollectionCodes;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.engine.vector.hnsw.merge.GraphMerges;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.view.MemtableView;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
@@ -13,12 +15,15 @@ import org.apache.lucene.index.DirectoryReader;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The requested index of a collection and its build progress. Modified under the collection lock
- * and readable without it.
+ * The requested vector indexes of a collection, and the progress of all its indexes. Modified under
+ * the collection lock and readable without it.
  */
 final class CollectionIndex {
 
+    private final CollectionFiles files;
+    private final IndexScheduler scheduler;
     private final GraphMerges merges;
+    private final CollectionCodes codes;
     private volatile GraphRequest requested;
     private volatile IndexState state;
     private volatile CompletableFuture<IndexState> built = new CompletableFuture<>();
@@ -26,10 +31,24 @@ final class CollectionIndex {
     /**
      * @param reader a reader over the current segments
      */
-    CollectionIndex(GraphMerges merges, GraphRequest requested, DirectoryReader reader) {
-        this.merges = merges;
+    CollectionIndex(
+            CollectionFiles files,
+            IndexScheduler scheduler,
+            GraphRequest requested,
+            DirectoryReader reader) {
+        this.files = files;
+        this.scheduler = scheduler;
+        merges = files.merges();
+        codes = new CollectionCodes(files.indexes(), scheduler.indexFiles());
+        scheduler
+                .quantizer()
+                .register(
+                        files.indexes(),
+                        scheduler.indexFiles().hasSpareSpaceFor(),
+                        !requested.indexesMainVector());
         this.requested = requested;
         merges.request(requested);
+        codes.request(requested.codes());
         state = merges.state(reader);
         onReaderPublished(reader);
     }
@@ -39,13 +58,58 @@ final class CollectionIndex {
     }
 
     IndexState state() {
+        return graphState().and(codes.state());
+    }
+
+    /** Returns the progress of all indexes for the live rows of a view. */
+    IndexState progress(ReadView view) {
+        IndexState ofCodes = codes.progress(view);
+        IndexState all =
+                graphProgress(view).and(ofCodes).and(files.postings().state(view.counts().live()));
+        if (ofCodes.phase() == IndexState.Phase.NONE) return all;
+        // The vector index that covers fewer rows determines the count.
+        long linked = Math.min(all.linked(), ofCodes.linked());
+        return new IndexState(all.phase(), all.rows(), linked, all.problem());
+    }
+
+    IndexStats stats(ReadView view) {
+        IndexState vectors = state();
+        return new IndexStats(
+                vectors.orProblem(files.postings().state(vectors.rows()).problem()),
+                merges.counts(),
+                graphProgress(view).unlinked() + codes.state().unlinked());
+    }
+
+    boolean hasPendingWork() {
+        return state.phase() == IndexState.Phase.BUILDING
+                || merges.isMerging()
+                || codes.hasWaiters()
+                || files.indexes().hasPendingWork();
+    }
+
+    /**
+     * Like {@link #built}, for the code indexes. They cover only segments, so a flush comes first.
+     */
+    CompletableFuture<IndexState> codesBuilt(Runnable flush) {
+        return codes.built(
+                next ->
+                        scheduler.submit(
+                                () -> {
+                                    try {
+                                        flush.run();
+                                    } finally {
+                                        next.run();
+                                    }
+                                }));
+    }
+
+    private IndexState graphState() {
         return state.orProblem(merges.graphs().problem());
     }
 
     /** Returns the progress of the graph for the live rows of a view. */
-    IndexState progress(ReadView view) {
-
-        IndexState current = state();
+    IndexState graphProgress(ReadView view) {
+        IndexState current = graphState();
         if (!requested.hasLinks()) return current;
         int memtableRows = view.memtables().stream().mapToInt(MemtableView::size).sum();
         boolean building =
@@ -63,10 +127,6 @@ final class CollectionIndex {
         return merges.graphs().isLoading();
     }
 
-    GraphBuildCounter.Counts builds() {
-        return merges.counts();
-    }
-
     /**
      * Returns a future that completes with the index state when the requested index is ready or
      * will never be.
@@ -78,6 +138,7 @@ final class CollectionIndex {
     void request(GraphRequest index, DirectoryReader reader) {
         requested = index;
         merges.request(index);
+        codes.request(index.codes());
         // Otherwise, callers that wait for the previous index now wait for this one.
         if (built.isDone()) built = new CompletableFuture<>();
         onReaderPublished(reader);
@@ -89,7 +150,8 @@ final class CollectionIndex {
      * @return whether more rows are now covered by a graph
      */
     boolean onReaderPublished(DirectoryReader reader) {
-        merges.loadGraphs(reader);
+        merges.onPublished(reader);
+        files.indexes().onPublished(reader);
         long linked = state.linked();
         IndexState now = merges.state(reader);
         state = now;
@@ -97,9 +159,10 @@ final class CollectionIndex {
         return now.linked() > linked;
     }
 
-    /** Stops the work on graphs, and releases callers that are waiting for the index. */
+    /** Stops the work on indexes, and releases callers that are waiting for the index. */
     void close() {
-        merges.graphs().stop();
+        files.indexes().stop();
+        codes.close();
         built.complete(state);
     }
 

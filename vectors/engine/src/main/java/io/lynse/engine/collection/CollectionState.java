@@ -444,7 +444,6 @@ final class CollectionState implements FlushCycle.Owner {
                                 "the collection is closed", new IllegalStateException("closed"));
             }
             index.close();
-            files.indexes().stop();
             flushCycle.end();
             published.release();
             files.close();
@@ -509,7 +508,6 @@ final class CollectionState implements FlushCycle.Owner {
     }
 
     private void onSegmentsPublished(DirectoryReader before, DirectoryReader now) {
-        files.indexes().onPublished(now);
         boolean graphBuilt = index.onReaderPublished(now);
         if (!graphBuilt && segmentNames(now).containsAll(segmentNames(before))) return;
         commits.onSegmentsReplaced(Math.max(0, before.maxDoc() - now.maxDoc()));

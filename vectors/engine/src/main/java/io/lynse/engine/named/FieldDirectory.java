@@ -55,7 +55,7 @@ final class FieldDirectory implements Accountable {
     private final float[] norms;
     private final float largestNorm;
 
-    private FieldDirectory(VectorDocs docs, float[] norms, float largestNorm) {
+    FieldDirectory(VectorDocs docs, float[] norms, float largestNorm) {
         this.docs = docs;
         this.norms = norms;
         this.largestNorm = largestNorm;

@@ -2,19 +2,22 @@ package io.lynse.engine.named;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.engine.derived.cache.SegmentIndexCache;
-import io.lynse.engine.derived.codes.IndexedVectors;
+import io.lynse.engine.derived.codes.CodeIndex;
+import io.lynse.engine.derived.codes.SegmentCodes;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.search.ApproximateIndex;
 import io.lynse.engine.search.ApproximateIndexes;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.RankedRows;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.search.VectorProfile;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.vector.Distances;
+import io.lynse.engine.vector.codes.CodeIndexKey;
+import io.lynse.engine.vector.codes.CodeIndexSpec;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.kernels.ScanOptions;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.ViewPart;
@@ -60,7 +63,7 @@ public final class NamedVectorSearcher {
     private final ComputePool pool;
     private final Searcher searcher;
     private final SegmentIndexCache cache;
-    private final QuantizedVectorCache quantization;
+    private final VectorQuantizer quantization;
     private final ApproximateIndexes approximateIndexes;
 
     /**
@@ -70,18 +73,13 @@ public final class NamedVectorSearcher {
             ComputePool pool,
             Searcher searcher,
             SegmentIndexCache cache,
-            QuantizedVectorCache quantization,
+            VectorQuantizer quantization,
             ApproximateIndexes approximateIndexes) {
         this.pool = pool;
         this.searcher = searcher;
         this.cache = cache;
         this.quantization = quantization;
         this.approximateIndexes = approximateIndexes;
-    }
-
-    /** Identifies the vectors of a field for its code index. */
-    public IndexedVectors vectorsOf(VectorField field) {
-        return new IndexedField(AttachedVectors.of(field), cache);
     }
 
     /**
@@ -159,21 +157,13 @@ public final class NamedVectorSearcher {
                 searchGraph(new FieldPart(segment, field, graph), partIndex, selected);
                 return true;
             }
+            if (allowsApproximation() && searchCodes(segment, partIndex, selected)) return true;
             FieldDirectory directory =
                     cache.getOrBuild(segment, new FieldDirectory.DirectoryKey(field), deadline);
             if (directory == null) return false;
             if (directory.size() == 0) return true;
-            var attached = new FieldPart(segment, field, directory, null);
+
             FixedBitSet ordinals = selected == null ? null : directory.docs().ordinalsOf(selected);
-            ApproximateIndex index =
-                    allowsApproximation()
-                            ? approximateIndexes.findForField(
-                                    segment, definition, vectorsOf(definition))
-                            : null;
-            if (index != null) {
-                scan(attached, null, index, partIndex, ordinals);
-                return true;
-            }
 
             var packedKey = new PackedVectors.PackedKey(field, directory.size());
             var quantizedKey = new QuantizedField.QuantizedKey(packedKey, cache, quantization);
@@ -200,6 +190,26 @@ public final class NamedVectorSearcher {
                     null,
                     partIndex,
                     ordinals);
+            return true;
+        }
+
+        /** Returns false if the field has no code index that is ready. */
+        private boolean searchCodes(
+                SegmentView segment, int partIndex, @Nullable FixedBitSet selected)
+                throws IOException {
+            CodeIndexSpec spec = CodeIndexSpec.of(definition.indexMode(), definition.parameters());
+            if (spec == null) return false;
+            CodeIndex index = SegmentCodes.find(segment, CodeIndexKey.of(field, spec));
+            if (index == null) return false;
+            CodeIndex.IndexedDocs indexed = index.indexedDocs();
+            var directory =
+                    new FieldDirectory(indexed.docs(), indexed.norms(), indexed.largestNorm());
+            scan(
+                    new FieldPart(segment, field, directory, null),
+                    null,
+                    approximateIndexes.of(index, spec),
+                    partIndex,
+                    selected == null ? null : indexed.docs().ordinalsOf(selected));
             return true;
         }
 

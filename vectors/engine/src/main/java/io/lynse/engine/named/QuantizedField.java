@@ -3,9 +3,9 @@ package io.lynse.engine.named;
 import io.lynse.engine.derived.cache.BuildMemory;
 import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.derived.cache.SegmentIndexKey;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.vector.hnsw.AttachedVectors;
 import io.lynse.engine.vector.kernels.SegmentVectors;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.SegmentView;
 
 import org.apache.lucene.util.Accountable;
@@ -22,9 +22,7 @@ final class QuantizedField implements Accountable {
     private static final Cleaner CLEANER = Cleaner.create();
 
     record QuantizedKey(
-            PackedVectors.PackedKey source,
-            SegmentIndexCache cache,
-            QuantizedVectorCache quantization)
+            PackedVectors.PackedKey source, SegmentIndexCache cache, VectorQuantizer quantization)
             implements SegmentIndexKey<QuantizedField> {
         @Override
         public QuantizedField build(SegmentView segment, BuildMemory memory) {
@@ -35,7 +33,7 @@ final class QuantizedField implements Accountable {
                     new SegmentVectors(
                             packed.memory(), field.elements(), source.count(), field.dimension());
             memory.reserve(vectors.quantizedBytes());
-            quantization.warmUp();
+            quantization.warmUp(() -> false);
             vectors.prepare(
                     () -> {
                         memory.reserve(0); // Throws if the build is cancelled.

@@ -1,10 +1,9 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.derived.codes.CodeIndex;
-import io.lynse.engine.derived.codes.CodeIndexKey;
-import io.lynse.engine.derived.codes.CodeIndexSpec;
-import io.lynse.engine.derived.codes.IndexedVectors;
+import io.lynse.engine.derived.codes.SegmentCodes;
+import io.lynse.engine.vector.codes.CodeIndexKey;
+import io.lynse.engine.vector.codes.CodeIndexSpec;
 import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.engine.view.SegmentView;
@@ -19,11 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the {@link ApproximateIndex} that serves an index mode. Thread-safe. */
 public final class ApproximateIndexes {
 
-    private final SegmentIndexCache codeIndexes;
     private final ScanKernels kernels;
 
-    public ApproximateIndexes(SegmentIndexCache codeIndexes, ScanKernels kernels) {
-        this.codeIndexes = codeIndexes;
+    public ApproximateIndexes(ScanKernels kernels) {
+
         this.kernels = kernels;
     }
 
@@ -44,26 +42,20 @@ public final class ApproximateIndexes {
 
         CodeIndexSpec spec = CodeIndexSpec.of(mode, parameters);
         if (spec == null) return null;
-        CodeIndexKey key = CodeIndexKey.of(IndexedVectors.MAIN, spec);
+        CodeIndexKey key = CodeIndexKey.of(null, spec);
         return new CodeCandidates(
-                part -> part instanceof SegmentView segment ? codeIndexes.find(segment, key) : null,
+                part ->
+                        part instanceof SegmentView segment
+                                ? SegmentCodes.find(segment, key)
+                                : null,
                 part -> part instanceof SegmentView segment && isIndexable(segment, key),
                 spec.probes(),
                 kernels);
     }
 
-    /**
-     * Returns the code index of a named field in one segment, or null if the field has none or it
-     * is not built yet.
-     */
-    public @Nullable ApproximateIndex findForField(
-            SegmentView segment, VectorField field, IndexedVectors vectors) {
-        CodeIndexSpec spec = CodeIndexSpec.of(field.indexMode(), field.parameters());
-        if (spec == null) return null;
-        CodeIndex index = codeIndexes.find(segment, CodeIndexKey.of(vectors, spec));
-        return index == null
-                ? null
-                : new CodeCandidates(_ -> index, _ -> true, spec.probes(), kernels);
+    /** Returns the index that searches the codes of a named field in one segment. */
+    public ApproximateIndex of(CodeIndex index, CodeIndexSpec spec) {
+        return new CodeCandidates(_ -> index, _ -> true, spec.probes(), kernels);
     }
 
     /** Returns the index that searches the graph of a named field, or null if its mode has none. */
@@ -72,11 +64,10 @@ public final class ApproximateIndexes {
         return index == null ? null : new GraphCandidates(index);
     }
 
-    private boolean isIndexable(SegmentView segment, CodeIndexKey key) {
-        return segment.size() >= CodeIndex.ROWS_MIN
-                && switch (codeIndexes.status(segment, key)) {
-                    case PENDING, READY -> true;
-                    case REFUSED, IMPOSSIBLE -> false;
-                };
+    private static boolean isIndexable(SegmentView segment, CodeIndexKey key) {
+        return switch (SegmentCodes.status(segment, key)) {
+            case PENDING, READY -> true;
+            case FAILED, NONE -> false;
+        };
     }
 }

@@ -13,6 +13,7 @@ import io.lynse.engine.vector.kernels.ScanPacer;
 import io.lynse.engine.vector.kernels.SegmentHits;
 import io.lynse.engine.vector.kernels.SegmentVectors;
 import io.lynse.engine.vector.kernels.Workers;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.VectorPart;
 import io.lynse.engine.view.ViewPart;
@@ -56,17 +57,17 @@ final class ExactSearch {
 
     private final ComputePool pool;
     private final ScanKernels kernels;
-    private final QuantizedVectorCache quantizedCache;
+    private final VectorQuantizer quantizer;
     private final FilterCodeCache filterCodes;
 
     ExactSearch(
             ComputePool pool,
             ScanKernels kernels,
-            QuantizedVectorCache quantizedCache,
+            VectorQuantizer quantizer,
             FilterCodeCache filterCodes) {
         this.pool = pool;
         this.kernels = kernels;
-        this.quantizedCache = quantizedCache;
+        this.quantizer = quantizer;
         this.filterCodes = filterCodes;
     }
 
@@ -302,8 +303,8 @@ final class ExactSearch {
             SearchedPart part, @Nullable ApproximateIndex index) {
         if (!(part.part() instanceof SegmentView segment)) return null;
         return index != null && index.hasOwnCodes(segment)
-                ? quantizedCache.findReady(segment)
-                : quantizedCache.find(segment);
+                ? quantizer.findReady(segment.reader())
+                : quantizer.find(segment.reader(), segment.vectors(), segment.dimension());
     }
 
     /**

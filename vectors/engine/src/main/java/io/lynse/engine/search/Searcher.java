@@ -5,6 +5,7 @@ import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.kernels.ScanKernels;
 import io.lynse.engine.vector.kernels.SegmentVectors;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.VectorPart;
 import io.lynse.error.LynseError;
@@ -45,10 +46,10 @@ public final class Searcher {
     public Searcher(
             ComputePool pool,
             ScanKernels kernels,
-            QuantizedVectorCache quantizedCache,
+            VectorQuantizer quantizer,
             FilterCodeCache filterCodes) {
         this.pool = pool;
-        this.exact = new ExactSearch(pool, kernels, quantizedCache, filterCodes);
+        this.exact = new ExactSearch(pool, kernels, quantizer, filterCodes);
         this.sharedScans = new SharedScans(pool, exact);
     }
 

@@ -16,8 +16,6 @@ import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.FilterCodeCache;
-import io.lynse.engine.search.QuantizationSettings;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
@@ -25,6 +23,8 @@ import io.lynse.engine.vector.hnsw.GraphSpec;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.vector.kernels.FlatScanner;
 import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseError;
@@ -120,10 +120,9 @@ class AttachmentsIT {
         try (Collection collection = open(elements);
                 var pool = new ComputePool("lynse-compute-", 1, 10);
                 var cache = new SegmentIndexCache(cacheBytes);
-                var disabled =
-                        new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
+                var disabled = new VectorQuantizer(new QuantizationSettings(1, 0, Duration.ZERO));
                 var quantization =
-                        new QuantizedVectorCache(
+                        new VectorQuantizer(
                                 new QuantizationSettings(
                                         quantizedRowsMin, 1 << 30, Duration.ZERO))) {
             addWithEqualNamedVectors(collection, 1_000, elements);
@@ -139,7 +138,7 @@ class AttachmentsIT {
                             main,
                             cache,
                             quantization,
-                            new ApproximateIndexes(cache, ScanKernels.best()));
+                            new ApproximateIndexes(ScanKernels.best()));
             try (ReadView view = collection.view()) {
                 var first =
                         new Query(
@@ -286,7 +285,9 @@ class AttachmentsIT {
             ids.toList().forEach(id -> expected.setSparse(id, SPARSE));
             collection.requestIndex(GraphRequest.of(new GraphSpec(Metric.L2, 4, 8)));
             collection.indexBuilt().get();
-            assertThat(collection.indexBuilds().completed()).isPositive();
+            try (ReadView linked = collection.view()) {
+                assertThat(collection.indexStats(linked).builds().completed()).isPositive();
+            }
             collection.prepareCommit(new Lsn(lsn));
             collection.finishCommit();
         }

@@ -3,7 +3,7 @@ package io.lynse.engine.crash;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
-import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 

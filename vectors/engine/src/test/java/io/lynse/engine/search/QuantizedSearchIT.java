@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.vector.kernels.FlatScanner;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;
@@ -101,8 +103,9 @@ class QuantizedSearchIT {
         awaitQuantization();
         compare();
 
+        VectorQuantizer closed = quantized.engine().quantizer();
         onBothEngines(TestEngine::reopen);
-        assertThat(quantized.engine().quantizedCache().bytes()).isZero();
+        assertThat(closed.bytes()).isZero();
         compare();
         awaitQuantization();
         compare();
@@ -122,11 +125,11 @@ class QuantizedSearchIT {
         create("FLAT-L2");
         add(0, ROWS);
         awaitQuantization();
-        long bytes = quantized.engine().quantizedCache().bytes();
+        long bytes = quantized.engine().quantizer().bytes();
         onBothEngines(engine -> engine.setDeleted(id, ids(0, 10), true));
         compare();
-        assertThat(quantized.engine().quantizedCache().pending()).isZero();
-        assertThat(quantized.engine().quantizedCache().bytes()).isEqualTo(bytes);
+        assertThat(quantized.engine().quantizer().pending()).isZero();
+        assertThat(quantized.engine().quantizer().bytes()).isEqualTo(bytes);
     }
 
     @Test
@@ -135,7 +138,7 @@ class QuantizedSearchIT {
         add(0, ROWS);
         awaitQuantization();
         quantized.drop(id);
-        await().until(() -> quantized.engine().quantizedCache().bytes() == 0);
+        await().until(() -> quantized.engine().quantizer().bytes() == 0);
     }
 
     @Test
@@ -154,8 +157,8 @@ class QuantizedSearchIT {
                 .untilAsserted(
                         () -> {
                             search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-                            assertThat(quantized.engine().quantizedCache().pending()).isZero();
-                            assertThat(quantized.engine().quantizedCache().bytes())
+                            assertThat(quantized.engine().quantizer().pending()).isZero();
+                            assertThat(quantized.engine().quantizer().bytes())
                                     .isBetween(
                                             (long) 2_400 * DIMENSION,
                                             (long) 2_400 * (DIMENSION + 24) * 3 / 2);
@@ -179,8 +182,8 @@ class QuantizedSearchIT {
         add(ROWS / 2, ROWS);
         compare();
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> quantized.engine().quantizedCache().pending() == 0);
-        assertThat(quantized.engine().quantizedCache().bytes()).isBetween(1L, twoThirds);
+                .until(() -> quantized.engine().quantizer().pending() == 0);
+        assertThat(quantized.engine().quantizer().bytes()).isBetween(1L, twoThirds);
         compare();
     }
 
@@ -203,7 +206,7 @@ class QuantizedSearchIT {
         quantized.engine().flush();
         search(quantized, List.of(vector()), new Query.Options(1, false, 0));
         // Memory is reserved at the start; with compiled kernels the task may finish quickly.
-        await().until(() -> quantized.engine().quantizedCache().bytes() > 0);
+        await().until(() -> quantized.engine().quantizer().bytes() > 0);
         quantized.close();
         assertThat(quantizationThreads()).isEmpty();
     }
@@ -258,9 +261,8 @@ class QuantizedSearchIT {
                         () -> {
                             search(quantized, List.of(vector()), new Query.Options(1, false, 0));
                             long rows = quantized.engine().stats(id, false).rows();
-                            return quantized.engine().quantizedCache().pending() == 0
-                                    && quantized.engine().quantizedCache().bytes()
-                                            >= rows * DIMENSION;
+                            return quantized.engine().quantizer().pending() == 0
+                                    && quantized.engine().quantizer().bytes() >= rows * DIMENSION;
                         });
     }
 

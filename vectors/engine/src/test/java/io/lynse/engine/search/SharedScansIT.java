@@ -10,6 +10,7 @@ import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.resources.IndexFileResources;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.vector.Distances;
@@ -19,6 +20,8 @@ import io.lynse.engine.vector.hnsw.GraphSpec;
 import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.error.LynseError;
@@ -39,6 +42,7 @@ import io.lynse.model.row.Vectors;
 import io.lynse.model.row.WriteKind;
 import io.lynse.model.search.Hits;
 import io.lynse.model.search.Query;
+import io.lynse.storage.resource.TaskPool;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.junit.jupiter.api.AfterEach;
@@ -79,12 +83,18 @@ class SharedScansIT {
                     64 << 20,
                     1,
                     FlushObserver.NONE);
-    private final IndexScheduler indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
+
     private final ComputePool pool = new ComputePool("lynse-compute-", 1, 32);
-    private final QuantizedVectorCache quantized =
-            new QuantizedVectorCache(new QuantizationSettings(1, 1 << 30, Duration.ZERO));
-    private final QuantizedVectorCache disabled =
-            new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
+    private final VectorQuantizer quantized =
+            new VectorQuantizer(new QuantizationSettings(1, 1 << 30, Duration.ZERO));
+    private final IndexScheduler indexing =
+            new IndexScheduler(
+                    GraphBuilds.ofThisProcess(),
+                    TaskPool.fixed("lynse-index", 1).exclusiveGroup(),
+                    IndexFileResources.UNLIMITED,
+                    quantized);
+    private final VectorQuantizer disabled =
+            new VectorQuantizer(new QuantizationSettings(1, 0, Duration.ZERO));
     private final List<ReadView> views = new ArrayList<>();
     private Collection collection;
     private long lsn;
@@ -106,7 +116,7 @@ class SharedScansIT {
         add(SEGMENT_ROWS);
         collection.flush();
         add(50);
-        quantized.cost(view());
+        ScanCost.of(view(), quantized);
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> quantized.pending() == 0);
@@ -260,7 +270,7 @@ class SharedScansIT {
      * Queues the requests in order, and verifies that the first takes all others from the queue.
      */
     private List<CompletableFuture<List<Hits>>> runQueued(
-            QuantizedVectorCache cache, List<ViewSearch> requests) {
+            VectorQuantizer cache, List<ViewSearch> requests) {
         var shared =
                 new SharedScans(
                         pool,

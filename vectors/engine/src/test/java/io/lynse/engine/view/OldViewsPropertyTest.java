@@ -20,13 +20,13 @@ import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.FilterCodeCache;
-import io.lynse.engine.search.QuantizationSettings;
-import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.vector.kernels.ScanKernels;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.AttachmentBatch;
@@ -108,8 +108,8 @@ class OldViewsPropertyTest {
     private final List<RetainedView> retained = new ArrayList<>();
     private final FlushGate gate = new FlushGate();
     private final ComputePool pool = new ComputePool("lynse-compute-", 1, 10);
-    private final QuantizedVectorCache quantized =
-            new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
+    private final VectorQuantizer quantized =
+            new VectorQuantizer(new QuantizationSettings(1, 0, Duration.ZERO));
     private final Searcher searcher =
             new Searcher(pool, ScanKernels.best(), quantized, new FilterCodeCache(0));
     private final SegmentIndexCache segmentIndexes = new SegmentIndexCache(1 << 20);
@@ -119,7 +119,7 @@ class OldViewsPropertyTest {
                     searcher,
                     segmentIndexes,
                     quantized,
-                    new ApproximateIndexes(segmentIndexes, ScanKernels.best()));
+                    new ApproximateIndexes(ScanKernels.best()));
     private Random random = new Random(0);
     private int dimension;
     private ElementType elements = ElementType.FLOAT32;

@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The derived indexes of all segments of a process, within one heap budget. Every index is
+ * The indexes and copies that requests derive from segments, within one heap budget. Every index is
  * optional: a caller that receives null scans the segment instead. Thread-safe.
  *
  * <p>The field, text and sparse indexes of a large segment are not in this budget. They come from
@@ -73,17 +73,6 @@ public final class SegmentIndexCache implements AutoCloseable {
     private static final int QUEUE_MAX = 1_024;
     private static final long DEADLINE_CHECK_MILLIS = 20;
 
-    /** The state of one index of a segment. */
-    public enum BuildStatus {
-        /** No build has finished. */
-        PENDING,
-        READY,
-        /** The index did not fit, or its build failed. A later build may succeed. */
-        REFUSED,
-        /** The segment cannot have this index. */
-        IMPOSSIBLE
-    }
-
     private record EntryId(Object core, SegmentIndexKey<?> key) {}
 
     /** One index, or the record of a build without a result. Guarded by the cache's lock. */
@@ -96,8 +85,7 @@ public final class SegmentIndexCache implements AutoCloseable {
         boolean retryable = true;
         long bytes;
         long usedNanos;
-        long requestedNanos;
-        volatile boolean cancelled; // A running build reads it without the lock.
+        volatile boolean cancelled; // A waiting request reads it without the lock.
 
         IndexEntry(EntryId id, boolean background) {
             this.id = id;
@@ -261,21 +249,6 @@ public final class SegmentIndexCache implements AutoCloseable {
         enqueue(segment, key, false);
     }
 
-    public BuildStatus status(SegmentView segment, SegmentIndexKey<?> key) {
-        CacheHelper core = segment.reader().getCoreCacheHelper();
-        if (core == null) return BuildStatus.IMPOSSIBLE;
-        synchronized (this) {
-            IndexEntry entry = lookUp(new EntryId(core.getKey(), key));
-            if (entry == null) {
-                boolean fits = bytes() + ENTRY_BYTES + key.parameterBytes() <= bytesMax();
-                return fits || pending() > 0 ? BuildStatus.PENDING : BuildStatus.REFUSED;
-            }
-            if (entry.isBuilding()) return BuildStatus.PENDING;
-            if (entry.index != null) return BuildStatus.READY;
-            return entry.retryable ? BuildStatus.REFUSED : BuildStatus.IMPOSSIBLE;
-        }
-    }
-
     /** Returns the size of each index of a segment on the heap. This does not count as a use. */
     public synchronized Map<SegmentIndexKey<?>, Long> sizes(SegmentView segment) {
         var sizes = new HashMap<SegmentIndexKey<?>, Long>();
@@ -287,32 +260,6 @@ public final class SegmentIndexCache implements AutoCloseable {
         return sizes;
     }
 
-    /** Removes the other indexes of a segment, except those that are being built. */
-    public void retainOnly(SegmentView segment, List<? extends SegmentIndexKey<?>> keys) {
-        CacheHelper core = segment.reader().getCoreCacheHelper();
-        if (core == null) return;
-        synchronized (this) {
-            var entries = byCore.getOrDefault(core.getKey(), Map.of());
-            for (IndexEntry entry : List.copyOf(entries.values())) {
-                if (!entry.isBuilding() && !keys.contains(entry.id.key)) remove(entry);
-            }
-        }
-    }
-
-    /**
-     * Cancels the running builds that {@link #buildRequired} has not requested within the timeout.
-     * A later request starts such a build again.
-     */
-    public synchronized void cancelUnrequested(Duration timeout) {
-        long now = nanoClock.getAsLong();
-        for (Map<SegmentIndexKey<?>, IndexEntry> entries : byCore.values()) {
-            for (IndexEntry entry : entries.values()) {
-                if (entry.isBuilding() && now - entry.requestedNanos > timeout.toNanos())
-                    entry.cancelled = true;
-            }
-        }
-    }
-
     public long bytesMax() {
         return memory.bytesMax();
     }
@@ -321,7 +268,6 @@ public final class SegmentIndexCache implements AutoCloseable {
         CacheHelper core = segment.reader().getCoreCacheHelper();
         if (core == null) return;
         var id = new EntryId(core.getKey(), key);
-        if (!background) recordRequest(id);
         if (!needsBuild(lookUp(id), background) || !queued.add(id)) return;
         try {
             executor.execute(() -> runQueued(segment, core, id, background));
@@ -372,11 +318,6 @@ public final class SegmentIndexCache implements AutoCloseable {
         }
     }
 
-    private synchronized void recordRequest(EntryId id) {
-        IndexEntry entry = lookUp(id);
-        if (entry != null) entry.requestedNanos = nanoClock.getAsLong();
-    }
-
     private synchronized @Nullable IndexEntry lookUp(EntryId id) {
         Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(id.core);
         return entries == null ? null : entries.get(id.key);
@@ -419,7 +360,6 @@ public final class SegmentIndexCache implements AutoCloseable {
             if (!needsBuild(previous, background)) return null;
             if (previous != null) remove(previous);
             var entry = new IndexEntry(id, background);
-            entry.requestedNanos = nanoClock.getAsLong();
             Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(id.core);
             if (entries == null || !tryReserve(entry, entry.fixedBytes)) return null;
             entries.put(id.key, entry);
@@ -436,9 +376,7 @@ public final class SegmentIndexCache implements AutoCloseable {
                             segment,
                             more -> {
                                 checkpoint(entry);
-                                if (closed
-                                        || entry.cancelled
-                                        || (more > 0 && !tryReserve(entry, more))) {
+                                if (closed || (more > 0 && !tryReserve(entry, more))) {
                                     throw new CancellationException("index build cancelled");
                                 }
                             });

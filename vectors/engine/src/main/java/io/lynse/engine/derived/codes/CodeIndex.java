@@ -5,6 +5,7 @@ import io.lynse.engine.segment.VectorRows;
 import io.lynse.engine.vector.codes.CodeQuery;
 import io.lynse.engine.vector.codes.RowCodes;
 import io.lynse.engine.vector.codes.SourceVectors;
+import io.lynse.engine.vector.hnsw.VectorDocs;
 import io.lynse.engine.vector.ivf.InvertedLists;
 import io.lynse.engine.vector.kernels.AcceptRows;
 import io.lynse.engine.vector.kernels.ScanKernels;
@@ -13,6 +14,9 @@ import org.apache.lucene.util.Accountable;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 
 /** The compact codes of one segment's vectors, optionally in inverted lists. Immutable. */
 public final class CodeIndex implements Accountable {
@@ -26,14 +30,50 @@ public final class CodeIndex implements Accountable {
     /** The same measure for the re-ranking that one hit needs. */
     private static final int COST_PER_HIT = 256;
 
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    /**
+     * The documents that have the vector. For a named vector, it also has the norms that a scan
+     * needs.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    public record IndexedDocs(VectorDocs docs, float[] norms, float largestNorm) {}
+
     private final RowCodes codes;
     private final @Nullable InvertedLists lists;
+    private final IndexedDocs indexed;
     private final int rows;
+    private final long fileBytes;
+    private final Cleaner.Cleanable mapping;
 
-    CodeIndex(RowCodes codes, @Nullable InvertedLists lists, int rows) {
+    CodeIndex(
+            RowCodes codes,
+            @Nullable InvertedLists lists,
+            IndexedDocs indexed,
+            long fileBytes,
+            Arena arena) {
         this.codes = codes;
         this.lists = lists;
-        this.rows = rows;
+        this.indexed = indexed;
+        this.fileBytes = fileBytes;
+        rows = indexed.docs.size();
+        mapping = CLEANER.register(this, arena::close);
+    }
+
+    public IndexedDocs indexedDocs() {
+        return indexed;
+    }
+
+    public long fileBytes() {
+        return fileBytes;
+    }
+
+    /**
+     * Returns the action that unmaps the file. It also runs when this index has become unreachable,
+     * after its last search.
+     */
+    Cleaner.Cleanable mapping() {
+        return mapping;
     }
 
     /**
@@ -61,7 +101,9 @@ public final class CodeIndex implements Accountable {
         } else {
             lists.probe(query.vector(), query.k(), probes, accepted, scan);
         }
-        return scan.finish();
+        int[] candidates = scan.finish();
+        Reference.reachabilityFence(this);
+        return candidates;
     }
 
     /**
@@ -85,7 +127,9 @@ public final class CodeIndex implements Accountable {
 
     @Override
     public long ramBytesUsed() {
-        return codes.ramBytesUsed() + (lists == null ? 0 : lists.ramBytesUsed());
+        return codes.ramBytesUsed()
+                + (lists == null ? 0 : lists.ramBytesUsed())
+                + (long) Integer.BYTES * (indexed.norms.length + indexed.docs.encode().length);
     }
 
     private record CountedScan(RowCodes.CodeScan codes) implements RowCodes.CodeScan {

@@ -1,4 +1,4 @@
-/** Builds and searches the in-memory indexes of the quantized, binary, IVF and SPANN modes. */
+/** Builds, opens and searches the indexes of the quantized, binary, IVF and SPANN modes. */
 @NullMarked
 package io.lynse.engine.derived.codes;
 

@@ -10,7 +10,11 @@ import org.apache.lucene.util.SparseFixedBitSet;
 
 import java.io.IOException;
 
-/** Packed bits for the Hamming, Jaccard and Dice distances. They give exact scores. */
+/**
+ * Packed bits for the Hamming, Jaccard and Dice distances. They give exact scores, so they are
+ * copied to the heap, where a later corruption of the file cannot change them. The file has the
+ * int64 words of each slot.
+ */
 final class BinaryCodes implements RowCodes {
 
     private static final int PAGE_SLOTS = 1_024;
@@ -23,18 +27,21 @@ final class BinaryCodes implements RowCodes {
     private final int words;
     private final long[][] pages;
 
-    BinaryCodes(Metric metric, SourceVectors source, SlotRows slots, Runnable checkCancelled)
-            throws IOException {
+    BinaryCodes(Metric metric, int dimension, SlotRows slots, CodeInput in) {
         this.metric = metric;
         this.slots = slots;
-        words = Math.ceilDiv(source.dimension(), Long.SIZE);
-        pages = new long[Math.ceilDiv(slots.size(), PAGE_SLOTS)][PAGE_SLOTS * words];
+        words = Math.ceilDiv(dimension, Long.SIZE);
+        pages = new long[Math.ceilDiv(slots.size(), PAGE_SLOTS)][];
+        for (int page = 0; page < pages.length; page++)
+            pages[page] =
+                    in.readLongs(Math.min(PAGE_SLOTS, slots.size() - page * PAGE_SLOTS) * words);
+    }
+
+    static void write(SourceVectors source, SlotRows slots, CodeOutput out, Runnable checkCancelled)
+            throws IOException {
         for (int slot = 0; slot < slots.size(); slot++) {
             if (slot % PAGE_SLOTS == 0) checkCancelled.run();
-            pack(
-                    source.vector(slots.row(slot)),
-                    pages[slot / PAGE_SLOTS],
-                    slot % PAGE_SLOTS * words);
+            for (long word : pack(source.vector(slots.row(slot)))) out.out().writeLong(word);
         }
     }
 
@@ -50,8 +57,7 @@ final class BinaryCodes implements RowCodes {
     @Override
     public CodeScan search(
             CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
-        var bits = new long[words];
-        pack(query.vector(), bits, 0);
+        long[] bits = pack(query.vector());
         var best =
                 new BestCandidates(
                         Math.min(query.k(), source.size()), -query.worstScore(), TOLERANCE);
@@ -92,9 +98,10 @@ final class BinaryCodes implements RowCodes {
         return (double) differing / (differing + (metric == Metric.DICE ? 2 * both : both));
     }
 
-    private static void pack(float[] vector, long[] target, int offset) {
-        for (int i = 0; i < vector.length; i++) {
-            target[offset + i / Long.SIZE] |= (vector[i] > Distances.BIT_THRESHOLD ? 1L : 0L) << i;
-        }
+    private static long[] pack(float[] vector) {
+        var bits = new long[Math.ceilDiv(vector.length, Long.SIZE)];
+        for (int i = 0; i < vector.length; i++)
+            bits[i / Long.SIZE] |= (vector[i] > Distances.BIT_THRESHOLD ? 1L : 0L) << i;
+        return bits;
     }
 }

@@ -2,6 +2,8 @@ package io.lynse.engine.vector.codes;
 
 import io.lynse.engine.vector.kernels.ScanKernels;
 
+import java.lang.foreign.MemorySegment;
+
 /**
  * Scores blocks of 64 codes. A block is transposed: it has one <em>column</em> of 64 bytes for each
  * byte of the code, so each SIMD lane is a row. All implementations return the same results.
@@ -32,14 +34,18 @@ interface BlockKernel {
      * @param tables a table for the low and one for the high nibble of each column, followed by
      *     {@link #ROWS} bytes of padding
      */
-    void lookUp(byte[] block, byte[] tables, float[] sums);
+    void lookUp(MemorySegment blocks, long offset, int columns, byte[] tables, float[] sums);
 
     /** Computes the inner product of each row's signed bytes with the query. */
-    void multiply(byte[] block, int[] query, float[] sums);
+    void multiply(MemorySegment blocks, long offset, int[] query, float[] sums);
 
     /**
      * Returns one bit for each row whose {@link ScoreEstimator#upperBound} reaches the threshold.
      */
     long select(
-            ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold);
+            ScoreEstimator estimator,
+            float[] sums,
+            MemorySegment blocks,
+            long factors,
+            float threshold);
 }

@@ -23,7 +23,10 @@ record ByteQuantizer(int codeBytes) implements Quantizer {
         // The codes of a Gaussian vector have a standard deviation of about a third of the range.
         float noise = step * Byte.MAX_VALUE / 3 * (float) Math.sqrt(query.length / 12.0);
         return new QuantizedQuery(
-                (block, sums) -> kernel.multiply(block, rounded, sums), step, 0, noise);
+                (blocks, offset, sums) -> kernel.multiply(blocks, offset, rounded, sums),
+                step,
+                0,
+                noise);
     }
 
     private static float largestMagnitude(float[] vector) {

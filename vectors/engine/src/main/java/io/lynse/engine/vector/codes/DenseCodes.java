@@ -8,8 +8,7 @@ import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.VectorUtil;
 
-import java.io.IOException;
-import java.util.Arrays;
+import java.lang.foreign.MemorySegment;
 
 /**
  * Quantized vectors for inner product, L2 and cosine, with an error estimate for each row.
@@ -33,101 +32,73 @@ import java.util.Arrays;
 final class DenseCodes implements RowCodes {
 
     /** A row that only just belongs to the best k is missed with a probability of about 2%. */
-    private static final float DEVIATIONS = 2;
+    static final float DEVIATIONS = 2;
 
     /** Exceeds the relative rounding error of a float32 score. */
     private static final double ROUNDING = 1e-5;
 
-    /** A code whose cosine with its row is lower gives no usable estimate. */
-    private static final double ALIGNMENT_MIN = 0.05;
-
-    private static final int SAMPLE_ROWS = 2_048;
     private static final int COMPONENTS_PER_PRODUCT_BYTE = 16;
     private static final int PRODUCT_BYTES_MIN = 8;
 
     private final Metric metric;
     private final SlotRows slots;
-
-    /** The dimension, padded so that every code has whole bytes. */
-    private final int padded;
-
-    private final float[] mean;
-    private final float[] meanDirection;
-    private final RandomRotation rotation;
+    private final CodeSpace space;
     private final Quantizer quantizer;
-    private final byte[][] blocks;
-    private final float[] factors;
+    private final MemorySegment blocks;
 
     /** The largest distance of a row from the mean. */
     private final double radius;
 
-    DenseCodes(
-            CodeFormat format,
-            Metric metric,
-            SourceVectors source,
-            SlotRows slots,
-            Runnable checkCancelled)
-            throws IOException {
+    /** Reads the output of a {@link DenseCodesWriter}. The blocks stay in the mapped file. */
+    DenseCodes(CodeFormat format, Metric metric, SlotRows slots, CodeInput in) {
         this.metric = metric;
         this.slots = slots;
-        padded = padded(source.dimension());
-        rotation = new RandomRotation(padded);
-        mean = new float[padded];
-        int[] sample = source.sample(SAMPLE_ROWS);
-        var vector = new float[padded];
-        for (int row : sample) {
-            load(source.vector(row), vector);
-            for (int i = 0; i < padded; i++) mean[i] += vector[i] / sample.length;
-        }
-        meanDirection = mean.clone();
-        VectorMath.normalize(meanDirection);
-        quantizer = quantizer(format, source, sample, checkCancelled);
-        int blockCount = Math.ceilDiv(slots.size(), ROWS);
-        blocks = new byte[blockCount][ROWS * quantizer.codeBytes()];
-        factors = new float[Math.multiplyExact(blockCount, ScoreEstimator.BLOCK_FACTORS)];
-        double largest = 0;
-        for (int block = 0; block < blockCount; block++) {
-            checkCancelled.run();
-            largest = Math.max(largest, encodeBlock(source, block));
-        }
-        radius = largest;
+        space = new CodeSpace(metric, in.readFloats());
+        quantizer =
+                format instanceof CodeFormat.ScalarFormat(int bits)
+                        ? Quantizer.scalar(space.padded, bits)
+                        : NibbleQuantizer.read(in, codeBytes(format, space.padded));
+        blocks = in.readAligned(bytes(format, space.padded, slots.size()));
+        radius = in.readFloat();
     }
 
-    static long buildBytes(CodeFormat format, int dimension, long slots) {
-        int padded = padded(dimension);
-        long sample = format instanceof CodeFormat.ProductFormat ? SAMPLE_ROWS : 0;
-        return bytes(padded, codeBytes(format, padded), slots) + sample * padded * Float.BYTES;
+    /** Returns the size of all blocks. */
+    static long bytes(CodeFormat format, int dimension, long slots) {
+        return Math.ceilDiv(slots, ROWS)
+                * ((long) ROWS * codeBytes(format, CodeSpace.padded(dimension))
+                        + ScoreEstimator.BLOCK_BYTES);
     }
 
     @Override
     public long ramBytesUsed() {
-        return bytes(padded, quantizer.codeBytes(), slots.size());
+        // The centroids, the rotation and the mean take fewer than 24 floats per component.
+        return 24L * Float.BYTES * space.padded;
     }
 
     @Override
     public CodeScan search(
             CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
-        var direction = new float[padded];
-        load(query.vector(), direction);
+        var direction = new float[space.padded];
+        space.load(query.vector(), direction);
         double constant;
         double biasWeight;
         double magnitude;
         if (metric == Metric.L2) {
-            subtractMean(direction);
+            space.subtractMean(direction);
             double distance = VectorMath.norm(direction);
             constant = -distance * distance / 2;
             biasWeight = 1;
             magnitude = (distance + radius) * (distance + radius);
         } else {
-            constant = VectorMath.dot(direction, mean);
-            biasWeight = VectorMath.dot(direction, meanDirection);
-            magnitude = VectorMath.norm(direction) * (VectorMath.norm(mean) + radius);
-            for (int i = 0; i < padded; i++) {
-                direction[i] = (float) (direction[i] - biasWeight * meanDirection[i]);
+            constant = VectorMath.dot(direction, space.mean);
+            biasWeight = VectorMath.dot(direction, space.meanDirection);
+            magnitude = VectorMath.norm(direction) * (VectorMath.norm(space.mean) + radius);
+            for (int i = 0; i < space.padded; i++) {
+                direction[i] = (float) (direction[i] - biasWeight * space.meanDirection[i]);
             }
         }
         float length = (float) VectorMath.normalize(direction);
-        rotation.apply(direction);
+        space.rotation.apply(direction);
         BlockKernel kernel = BlockKernel.of(kernels);
         Quantizer.QuantizedQuery quantized = quantizer.prepare(direction, kernel);
         var estimator =
@@ -137,7 +108,7 @@ final class DenseCodes implements RowCodes {
                         (float) biasWeight,
                         DEVIATIONS * length);
         return new DenseScan(
-                new DenseScan.CodeBlocks(blocks, factors, slots, source.size()),
+                new DenseScan.CodeBlocks(blocks, quantizer.codeBytes(), slots, source.size()),
                 new DenseScan.QueryEstimates(kernel, quantized.products(), estimator, constant),
                 reranker(query.vector(), source),
                 accepted,
@@ -166,83 +137,7 @@ final class DenseCodes implements RowCodes {
         };
     }
 
-    private Quantizer quantizer(
-            CodeFormat format, SourceVectors source, int[] sample, Runnable checkCancelled)
-            throws IOException {
-        if (format instanceof CodeFormat.ScalarFormat(int bits)) {
-            return bits == Byte.SIZE
-                    ? new ByteQuantizer(padded)
-                    : NibbleQuantizer.scalar(padded, bits);
-        }
-        var vectors = new float[sample.length][padded];
-        for (int i = 0; i < sample.length; i++) {
-            load(source.vector(sample[i]), vectors[i]);
-            subtractMean(vectors[i]);
-            standardize(vectors[i]);
-        }
-        return NibbleQuantizer.trained(vectors, codeBytes(format, padded), checkCancelled);
-    }
-
-    /** Fills one block, and returns the largest distance of its rows from the mean. */
-    private double encodeBlock(SourceVectors source, int block) throws IOException {
-        var vector = new float[padded];
-        var decoded = new float[padded];
-        var code = new byte[quantizer.codeBytes()];
-        byte[] columns = blocks[block];
-        double largest = 0;
-        for (int row = 0; row < Math.min(ROWS, slots.size() - block * ROWS); row++) {
-            load(source.vector(slots.row(block * ROWS + row)), vector);
-            subtractMean(vector);
-            double alongMean = VectorMath.dot(vector, meanDirection);
-            double length = standardize(vector);
-            largest = Math.max(largest, length);
-            quantizer.encode(vector, code, decoded);
-            int position = BlockKernel.position(row);
-            for (int i = 0; i < code.length; i++) columns[i * ROWS + position] = code[i];
-
-            int at = block * ScoreEstimator.BLOCK_FACTORS + row;
-            factors[at + ScoreEstimator.BIAS] =
-                    (float) (metric == Metric.L2 ? -length * length / 2 : alongMean);
-            double decodedLength = VectorMath.norm(decoded);
-            double cosine = VectorMath.dot(vector, decoded) / (decodedLength * Math.sqrt(padded));
-            if (cosine >= ALIGNMENT_MIN) {
-                double tangent = Math.sqrt(Math.max(0, 1 / (cosine * cosine) - 1));
-                factors[at] = (float) (length / (cosine * decodedLength));
-                factors[at + ScoreEstimator.ERROR] =
-                        (float) (length * tangent / Math.sqrt(padded - 1));
-            } else {
-                // The estimate is 0, and the upper bound is the Cauchy-Schwarz inequality.
-                factors[at + ScoreEstimator.ERROR] = (float) (length / DEVIATIONS);
-            }
-        }
-        return largest;
-    }
-
-    /** Copies a vector with padding, and normalizes it for cosine. */
-    private void load(float[] vector, float[] target) {
-        System.arraycopy(vector, 0, target, 0, vector.length);
-        Arrays.fill(target, vector.length, padded, 0);
-        if (metric == Metric.COSINE) VectorMath.normalize(target);
-    }
-
-    private void subtractMean(float[] vector) {
-        for (int i = 0; i < padded; i++) vector[i] -= mean[i];
-    }
-
-    /** Rotates a vector, scales its components to a variance of 1, and returns its length. */
-    private double standardize(float[] vector) {
-        double length = VectorMath.normalize(vector);
-        float scale = (float) Math.sqrt(padded);
-        for (int i = 0; i < padded; i++) vector[i] *= scale;
-        rotation.apply(vector);
-        return length;
-    }
-
-    private static int padded(int dimension) {
-        return Math.ceilDiv(dimension, Byte.SIZE) * Byte.SIZE;
-    }
-
-    private static int codeBytes(CodeFormat format, int padded) {
+    static int codeBytes(CodeFormat format, int padded) {
         return switch (format) {
             case CodeFormat.ScalarFormat(int bits) -> padded * bits / Byte.SIZE;
             case CodeFormat.ProductFormat(int bytes) -> {
@@ -251,11 +146,5 @@ final class DenseCodes implements RowCodes {
             }
             case CodeFormat.BinaryFormat _ -> throw new IllegalArgumentException("not dense");
         };
-    }
-
-    private static long bytes(int padded, int codeBytes, long slots) {
-        long slotBytes = codeBytes + (long) ScoreEstimator.FACTORS * Float.BYTES;
-        // The centroids, the rotation and the mean take fewer than 24 floats per component.
-        return (slots + ROWS) * slotBytes + 24L * Float.BYTES * padded;
     }
 }

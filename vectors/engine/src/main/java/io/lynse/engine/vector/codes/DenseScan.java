@@ -9,6 +9,7 @@ import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.SparseFixedBitSet;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 
 /**
  * Scans {@link DenseCodes} for one query. A row whose estimate beats the k-th best score is
@@ -28,8 +29,15 @@ final class DenseScan implements RowCodes.CodeScan {
         double score(int row) throws IOException;
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
-    record CodeBlocks(byte[][] codes, float[] factors, RowCodes.SlotRows slots, int rows) {}
+    record CodeBlocks(MemorySegment memory, int codeBytes, RowCodes.SlotRows slots, int rows) {
+        long offset(int block) {
+            return block * ((long) ROWS * codeBytes + ScoreEstimator.BLOCK_BYTES);
+        }
+
+        long factors(int block) {
+            return offset(block) + (long) ROWS * codeBytes;
+        }
+    }
 
     /**
      * @param constant the part of the score that all rows share and the estimator omits
@@ -75,9 +83,10 @@ final class DenseScan implements RowCodes.CodeScan {
         for (int slot = from; slot < to; slot = (slot / ROWS + 1) * ROWS) {
             int block = slot / ROWS;
             step();
-            query.products.compute(blocks.codes[block], sums);
+            query.products.compute(blocks.memory, blocks.offset(block), sums);
             long selected =
-                    query.kernel.select(query.estimator, sums, blocks.factors, block, threshold);
+                    query.kernel.select(
+                            query.estimator, sums, blocks.memory, blocks.factors(block), threshold);
             selected &= -1L << (slot % ROWS);
             if (to - block * ROWS < ROWS) selected &= (1L << (to % ROWS)) - 1;
             if (selected != 0) consider(block, selected);
@@ -96,11 +105,11 @@ final class DenseScan implements RowCodes.CodeScan {
     }
 
     private void consider(int block, long selected) throws IOException {
-        float[] factors = blocks.factors;
+        long factors = blocks.factors(block);
         for (long rest = selected; rest != 0; rest &= rest - 1) {
             int row = Long.numberOfTrailingZeros(rest);
             int slot = block * ROWS + row;
-            if (query.estimator.estimate(sums, factors, block, row) >= threshold) {
+            if (query.estimator.estimate(sums, blocks.memory, factors, row) >= threshold) {
                 rerank(slot);
                 continue;
             }
@@ -108,7 +117,8 @@ final class DenseScan implements RowCodes.CodeScan {
             deferredSlots = ArrayUtil.grow(deferredSlots, deferred + 1);
             deferredBounds = ArrayUtil.grow(deferredBounds, deferred + 1);
             deferredSlots[deferred] = slot;
-            deferredBounds[deferred++] = query.estimator.upperBound(sums, factors, block, row);
+            deferredBounds[deferred++] =
+                    query.estimator.upperBound(sums, blocks.memory, factors, row);
         }
     }
 

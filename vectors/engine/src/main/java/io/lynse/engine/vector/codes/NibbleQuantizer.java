@@ -1,5 +1,6 @@
 package io.lynse.engine.vector.codes;
 
+import java.io.IOException;
 import java.util.Arrays;
 
 /**
@@ -95,6 +96,18 @@ final class NibbleQuantizer implements Quantizer {
         return quantizer;
     }
 
+    /** Reads a trained quantizer. */
+    static NibbleQuantizer read(CodeInput in, int bytes) {
+        float[] centroids = in.readFloats();
+        var quantizer = new NibbleQuantizer(centroids.length / CENTROIDS, 2 * bytes, 0);
+        System.arraycopy(centroids, 0, quantizer.centroids, 0, centroids.length);
+        return quantizer;
+    }
+
+    void write(CodeOutput out) throws IOException {
+        out.writeFloats(centroids);
+    }
+
     @Override
     public int codeBytes() {
         return starts.length / 2;
@@ -133,7 +146,7 @@ final class NibbleQuantizer implements Quantizer {
             tables[i] = (byte) (int) (products[i] * factor + (middle + 0.5f));
         }
         return new QuantizedQuery(
-                (block, sums) -> kernel.lookUp(block, tables, sums),
+                (blocks, offset, sums) -> kernel.lookUp(blocks, offset, codeBytes(), tables, sums),
                 step,
                 -step * middle * subspaces,
                 step * (float) Math.sqrt(subspaces / 12.0));

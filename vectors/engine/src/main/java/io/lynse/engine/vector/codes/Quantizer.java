@@ -1,12 +1,14 @@
 package io.lynse.engine.vector.codes;
 
+import java.lang.foreign.MemorySegment;
+
 /** Encodes rotated vectors whose components have a variance of 1. Thread-safe. */
 interface Quantizer {
 
     /** Computes the inner products of one query with the decoded rows of a block. */
     interface BlockProducts {
         /** Stores one result per row of the block, in the units of {@link QuantizedQuery}. */
-        void compute(byte[] block, float[] sums);
+        void compute(MemorySegment blocks, long offset, float[] sums);
     }
 
     /**
@@ -15,6 +17,12 @@ interface Quantizer {
      * @param noise the standard deviation of the error that the rounding of the query causes
      */
     record QuantizedQuery(BlockProducts products, float step, float base, float noise) {}
+
+    static Quantizer scalar(int dimension, int bits) {
+        return bits == Byte.SIZE
+                ? new ByteQuantizer(dimension)
+                : NibbleQuantizer.scalar(dimension, bits);
+    }
 
     int codeBytes();
 

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * components, and then mixes the two halves. The last step connects the two ranges when the
  * dimension is not a power of two.
  *
- * <p>The files of graphs and of multivector indexes depend on the exact result.
+ * <p>The files of graphs, code indexes and multivector indexes depend on the exact result.
  */
 public final class RandomRotation {
 

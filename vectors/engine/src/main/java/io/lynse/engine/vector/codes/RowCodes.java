@@ -2,7 +2,6 @@ package io.lynse.engine.vector.codes;
 
 import io.lynse.engine.vector.kernels.AcceptRows;
 import io.lynse.engine.vector.kernels.ScanKernels;
-import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.Accountable;
 import org.jspecify.annotations.Nullable;
@@ -47,23 +46,40 @@ public interface RowCodes extends Accountable {
      *
      * @param checkCancelled called periodically, and may throw to stop the build
      */
-    static RowCodes build(
-            CodeFormat format,
-            Metric metric,
+    static void write(
+            CodeIndexKey key,
             SourceVectors source,
             SlotRows slots,
+            CodeOutput out,
             Runnable checkCancelled)
             throws IOException {
-        return format instanceof CodeFormat.BinaryFormat
-                ? new BinaryCodes(metric, source, slots, checkCancelled)
-                : new DenseCodes(format, metric, source, slots, checkCancelled);
+        if (key.format() instanceof CodeFormat.BinaryFormat) {
+            BinaryCodes.write(source, slots, out, checkCancelled);
+        } else {
+            new DenseCodesWriter(key.metric(), source, slots, out)
+                    .write(key.format(), checkCancelled);
+        }
     }
 
-    /** Returns an upper bound for the heap that {@link #build} needs. */
+    /** Opens the output of {@link #write}. The result is valid while the file is mapped. */
+    static RowCodes read(CodeIndexKey key, int dimension, SlotRows slots, CodeInput in) {
+        return key.format() instanceof CodeFormat.BinaryFormat
+                ? new BinaryCodes(key.metric(), dimension, slots, in)
+                : new DenseCodes(key.format(), key.metric(), slots, in);
+    }
+
+    /** Returns the size of the codes in the file. */
+    static long fileBytes(CodeFormat format, int dimension, long slots) {
+        return format instanceof CodeFormat.BinaryFormat
+                ? BinaryCodes.bytes(dimension, slots)
+                : DenseCodes.bytes(format, dimension, slots);
+    }
+
+    /** Returns an upper bound for the heap that {@link #write} and {@link #read} need. */
     static long buildBytes(CodeFormat format, int dimension, long slots) {
         return format instanceof CodeFormat.BinaryFormat
                 ? BinaryCodes.bytes(dimension, slots)
-                : DenseCodes.buildBytes(format, dimension, slots);
+                : DenseCodesWriter.heapBytes(format, dimension);
     }
 
     /** Starts a search. */

@@ -13,12 +13,15 @@ import jdk.incubator.vector.ShortVector;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
  * The Vector API kernel. A table lookup is one byte shuffle. Keep the methods small: C2 stops
  * inlining at a node limit, and every vector is then boxed.
  */
+@SuppressWarnings("NarrowCalculation") // A loop is measurably faster with an int offset.
 final class SimdBlockKernel implements BlockKernel {
 
     private static final VectorShape SHAPE =
@@ -33,13 +36,14 @@ final class SimdBlockKernel implements BlockKernel {
     private static final int COLUMNS_PER_PASS = 256;
 
     @Override
-    public void lookUp(byte[] block, byte[] tables, float[] sums) {
+    public void lookUp(
+            MemorySegment blocks, long offset, int columns, byte[] tables, float[] sums) {
         Arrays.fill(sums, 0);
-        int columns = block.length / ROWS;
+
         for (int from = 0; from < columns; from += COLUMNS_PER_PASS) {
             int to = Math.min(columns, from + COLUMNS_PER_PASS);
             for (int position = 0; position < ROWS; position += BYTES.length()) {
-                addEntries(block, tables, from, to, position, sums);
+                addEntries(blocks, offset, tables, from, to, position, sums);
             }
         }
     }
@@ -49,11 +53,22 @@ final class SimdBlockKernel implements BlockKernel {
      * bytes are derived at the end, and are exact although the shorts wrap around.
      */
     private static void addEntries(
-            byte[] block, byte[] tables, int from, int to, int position, float[] sums) {
+            MemorySegment blocks,
+            long offset,
+            byte[] tables,
+            int from,
+            int to,
+            int position,
+            float[] sums) {
         ShortVector both = ShortVector.zero(SHORTS);
         ShortVector high = both;
         for (int column = from; column < to; column++) {
-            ByteVector codes = ByteVector.fromArray(BYTES, block, column * ROWS + position);
+            ByteVector codes =
+                    ByteVector.fromMemorySegment(
+                            BYTES,
+                            blocks,
+                            offset + (column * ROWS + position),
+                            ByteOrder.LITTLE_ENDIAN);
             ByteVector shifted = codes.reinterpretAsInts().lanewise(LSHR, 4).reinterpretAsBytes();
             int table = column * 2 * TABLE_SIZE;
             ByteVector first =
@@ -75,21 +90,27 @@ final class SimdBlockKernel implements BlockKernel {
     }
 
     @Override
-    public void multiply(byte[] block, int[] query, float[] sums) {
+    public void multiply(MemorySegment blocks, long offset, int[] query, float[] sums) {
         Arrays.fill(sums, 0);
         for (int position = 0; position < ROWS; position += BYTES.length()) {
-            addProducts(block, query, position, sums);
+            addProducts(blocks, offset, query, position, sums);
         }
     }
 
-    private static void addProducts(byte[] block, int[] query, int position, float[] sums) {
+    private static void addProducts(
+            MemorySegment blocks, long offset, int[] query, int position, float[] sums) {
         IntVector a = IntVector.zero(INTS);
         IntVector b = a;
         IntVector c = a;
         IntVector d = a;
         for (int i = 0; i < query.length; i++) {
             IntVector codes =
-                    ByteVector.fromArray(BYTES, block, i * ROWS + position).reinterpretAsInts();
+                    ByteVector.fromMemorySegment(
+                                    BYTES,
+                                    blocks,
+                                    offset + (i * ROWS + position),
+                                    ByteOrder.LITTLE_ENDIAN)
+                            .reinterpretAsInts();
             IntVector component = IntVector.broadcast(INTS, query[i]);
             a = a.add(codes.lanewise(LSHL, 24).lanewise(ASHR, 24).mul(component));
             b = b.add(codes.lanewise(LSHL, 16).lanewise(ASHR, 24).mul(component));
@@ -109,17 +130,33 @@ final class SimdBlockKernel implements BlockKernel {
 
     @Override
     public long select(
-            ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
+            ScoreEstimator estimator,
+            float[] sums,
+            MemorySegment blocks,
+            long factors,
+            float threshold) {
         long selected = 0;
         for (int row = 0; row < ROWS; row += FLOATS.length()) {
-            int at = block * ScoreEstimator.BLOCK_FACTORS + row;
-            FloatVector bias = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.BIAS + at);
-            FloatVector error = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.ERROR + at);
+            long at = factors + (long) row * Float.BYTES;
+            FloatVector bias =
+                    FloatVector.fromMemorySegment(
+                            FLOATS,
+                            blocks,
+                            ScoreEstimator.BIAS * Float.BYTES + at,
+                            ByteOrder.LITTLE_ENDIAN);
+            FloatVector error =
+                    FloatVector.fromMemorySegment(
+                            FLOATS,
+                            blocks,
+                            ScoreEstimator.ERROR * Float.BYTES + at,
+                            ByteOrder.LITTLE_ENDIAN);
             FloatVector upperBound =
                     FloatVector.fromArray(FLOATS, sums, row)
                             .mul(estimator.step())
                             .add(estimator.base())
-                            .mul(FloatVector.fromArray(FLOATS, factors, at))
+                            .mul(
+                                    FloatVector.fromMemorySegment(
+                                            FLOATS, blocks, at, ByteOrder.LITTLE_ENDIAN))
                             .add(bias.mul(estimator.biasWeight()))
                             .add(error.mul(estimator.errorWeight()));
             selected |= upperBound.compare(GE, threshold).toLong() << row;

@@ -25,6 +25,11 @@ public record AttachedVectors(String name, int dimension, ElementType elements) 
         return new AttachedVectors(field.name(), field.dimension(), field.elementType());
     }
 
+    /** Returns a text that differs for every field. File names depend on it. */
+    public String text() {
+        return dimension + " " + elements.name() + " " + name;
+    }
+
     public int rowBytes() {
         return dimension * elements.bytes();
     }
@@ -48,7 +53,7 @@ public record AttachedVectors(String name, int dimension, ElementType elements) 
     }
 
     /** Reads all attachments of a segment to find the documents that have a vector. */
-    VectorDocs findDocs(LeafReader segment, IORunnable checkAborted) throws IOException {
+    public VectorDocs findDocs(LeafReader segment, IORunnable checkAborted) throws IOException {
         IntStream.Builder docs = IntStream.builder();
         BinaryDocValues column = DocValues.getBinary(segment, RowDocument.ATTACHMENTS);
         while (column.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
@@ -59,7 +64,7 @@ public record AttachedVectors(String name, int dimension, ElementType elements) 
     }
 
     /** Returns the vectors by ordinal. Each thread needs its own copy. */
-    FloatVectorValues values(VectorDocs docs, IOSupplier<BinaryDocValues> columns) {
+    public FloatVectorValues values(VectorDocs docs, IOSupplier<BinaryDocValues> columns) {
         return new FloatVectorValues() {
             private final float[] vector = new float[dimension];
             private @Nullable BinaryDocValues column;

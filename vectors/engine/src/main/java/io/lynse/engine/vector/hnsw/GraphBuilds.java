@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Admission control, threads and statistics for the graph builds of a node. Graphs are built on the
@@ -29,10 +30,6 @@ public final class GraphBuilds {
 
     private static final Logger log = LoggerFactory.getLogger(GraphBuilds.class);
     private static final long CANCEL_CHECK_MILLIS = 50;
-
-    /** A load alternates between the disk and the CPU, so it does not occupy a whole core. */
-    private static final int LOAD_THREADS =
-            Math.min(4, Runtime.getRuntime().availableProcessors() + 1);
 
     /** A smaller graph is built in less time than its warm-up would take. */
     private static final int WARM_UP_ROWS_MIN = 20_000;
@@ -54,8 +51,8 @@ public final class GraphBuilds {
     private final GraphMemory memory;
     private final Semaphore largePermit = new Semaphore(1, true);
     private final Semaphore smallPermit = new Semaphore(1, true);
-    private final GraphTasks loads = new GraphTasks("lynse-graph-load-", LOAD_THREADS);
-    private final GraphTasks backgroundBuilds = new GraphTasks("lynse-graph-rebuild-", 1);
+    private final GraphTasks warmUps = new GraphTasks("lynse-graph-warm-up-", 1);
+    private final AtomicInteger runningLoads = new AtomicInteger();
     private final AtomicBoolean isWarm = new AtomicBoolean();
 
     private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
@@ -108,16 +105,16 @@ public final class GraphBuilds {
 
     /** Returns whether any graph is being loaded in the background. */
     public boolean isLoadingGraphs() {
-        return loads.isBusy();
+        return runningLoads.get() > 0 || warmUps.isBusy();
     }
 
-    GraphTasks loads() {
-        return loads;
-    }
-
-    /** Returns the thread for builds that are not a part of a merge. */
-    GraphTasks backgroundBuilds() {
-        return backgroundBuilds;
+    void runLoad(IORunnable load) throws IOException {
+        runningLoads.incrementAndGet();
+        try {
+            load.run();
+        } finally {
+            runningLoads.decrementAndGet();
+        }
     }
 
     public GraphMemory memory() {
@@ -181,7 +178,7 @@ public final class GraphBuilds {
     /** Like {@link #warmUpBuilt}, in the background: after a restart, searches must not wait. */
     void warmUpLoaded(SegmentGraph graph, IORunnable checkAborted) {
         if (graph.layout().rows() < WARM_UP_ROWS_MIN || !beginWarmUp(graph)) return;
-        if (!loads.tryExecute(() -> warmUp(graph, true, checkAborted))) isWarm.set(false);
+        if (!warmUps.tryExecute(() -> warmUp(graph, true, checkAborted))) isWarm.set(false);
     }
 
     private boolean beginWarmUp(SegmentGraph graph) {

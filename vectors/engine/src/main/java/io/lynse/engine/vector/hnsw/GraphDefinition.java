@@ -21,10 +21,7 @@ public record GraphDefinition(
 
     /** Returns a text that differs for every definition. File names depend on it. */
     String text() {
-        String vector =
-                field == null
-                        ? ""
-                        : field.dimension() + " " + field.elements().name() + " " + field.name();
+        String vector = field == null ? "" : field.text();
         String shape =
                 links == null ? "" : links.m() + " " + links.efConstruction() + " " + links.alpha();
         return metric.name() + "/" + shape + "/" + vector;

@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +39,7 @@ final class GraphLoader {
     private final IORunnable checkAborted;
     private final Content content;
     private final int dimension;
-    private final SidecarGraphFile file;
+    private final SidecarFile file;
     private @Nullable VectorDocs knownDocs;
 
     GraphLoader(
@@ -62,7 +60,7 @@ final class GraphLoader {
                         : segment.getFieldInfos()
                                 .fieldInfo(RowDocument.VECTOR)
                                 .getVectorDimension();
-        file = new SidecarGraphFile(sidecars, definition, content);
+        file = SidecarGraphFile.of(sidecars, definition, content);
     }
 
     static Content contentOf(GraphDefinition definition, GraphMemory memory) {
@@ -72,17 +70,7 @@ final class GraphLoader {
 
     /** Returns null if the file is missing or unusable. */
     @Nullable SegmentGraph tryOpen() throws IOException {
-        try {
-            file.verify(checkAborted);
-        } catch (NoSuchFileException absent) {
-            return null;
-        } catch (CorruptIndexException | EOFException unusable) {
-            log.atInfo()
-                    .addKeyValue("reason", unusable.toString())
-                    .log("graph file is unusable; writing it again");
-            return null;
-        }
-        return map();
+        return file.verify(checkAborted) ? map() : null;
     }
 
     /**
@@ -179,12 +167,7 @@ final class GraphLoader {
 
     /** A merge must not give corrupt links a valid checksum. */
     private boolean isIntact(SegmentGraph source) throws IOException {
-        try {
-            if (source.file() != null) source.file().scrub(_ -> checkAborted.run());
-            return true;
-        } catch (CorruptIndexException | EOFException | NoSuchFileException unusable) {
-            return false;
-        }
+        return source.file() == null || source.file().scrub(_ -> checkAborted.run());
     }
 
     private static int[] renumber(VectorDocs docs, @Nullable Bits live, int first) {
@@ -217,7 +200,7 @@ final class GraphLoader {
         MemorySegment rows =
                 MemorySegment.ofArray(SidecarGraphFile.encodeRows(docs, representatives));
         long bytes = layout.bytes() + rows.byteSize();
-        SidecarGraphFile.Writer writer =
+        SidecarFile.Writer writer =
                 out -> {
                     var vectors =
                             new GraphVectors(
@@ -241,8 +224,7 @@ final class GraphLoader {
         return map();
     }
 
-    private SegmentGraph keepInMemory(long size, SidecarGraphFile.Writer writer)
-            throws IOException {
+    private SegmentGraph keepInMemory(long size, SidecarFile.Writer writer) throws IOException {
         GraphMemory memory = builds.memory();
         if (!memory.tryReserve(size)) throw lowDisk();
         log.atWarn()

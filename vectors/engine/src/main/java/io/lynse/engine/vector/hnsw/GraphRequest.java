@@ -1,5 +1,7 @@
 package io.lynse.engine.vector.hnsw;
 
+import io.lynse.engine.vector.codes.CodeIndexKey;
+import io.lynse.engine.vector.codes.CodeIndexSpec;
 import io.lynse.engine.vector.hnsw.merge.GraphMerge;
 import io.lynse.engine.vector.hnsw.merge.GraphPlan;
 import io.lynse.model.attachment.VectorField;
@@ -18,21 +20,24 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The graphs that a collection's catalog record asks for.
+ * The graphs and code indexes that a collection's catalog record asks for.
  *
  * @param onDisk the graphs that stay mapped even if they fit in memory
  */
-public record GraphRequest(List<GraphDefinition> graphs, Set<GraphDefinition> onDisk) {
-    public static final GraphRequest NONE = new GraphRequest(List.of(), Set.of());
+public record GraphRequest(
+        List<GraphDefinition> graphs, Set<GraphDefinition> onDisk, List<CodeIndexKey> codes) {
+    public static final GraphRequest NONE = new GraphRequest(List.of(), Set.of(), List.of());
 
     public GraphRequest {
         graphs = List.copyOf(graphs);
         onDisk = Set.copyOf(onDisk);
+        codes = List.copyOf(codes);
     }
 
     /** Requests one graph for the main vector. */
     public static GraphRequest of(GraphSpec main) {
-        return new GraphRequest(List.of(new GraphDefinition(null, main.metric(), main)), Set.of());
+        return new GraphRequest(
+                List.of(new GraphDefinition(null, main.metric(), main)), Set.of(), List.of());
     }
 
     public static GraphRequest of(
@@ -58,6 +63,11 @@ public record GraphRequest(List<GraphDefinition> graphs, Set<GraphDefinition> on
             if (graph.field() == null) return graph.links();
         }
         return null;
+    }
+
+    public boolean indexesMainVector() {
+        return graphs.stream().anyMatch(graph -> graph.field() == null)
+                || codes.stream().anyMatch(key -> key.field() == null);
     }
 
     public int mMax() {
@@ -96,6 +106,11 @@ public record GraphRequest(List<GraphDefinition> graphs, Set<GraphDefinition> on
 
     private GraphRequest with(
             @Nullable AttachedVectors field, IndexMode mode, IndexParameters parameters) {
+        if (CodeIndexSpec.of(mode, parameters) instanceof CodeIndexSpec spec) {
+            CodeIndexKey key = CodeIndexKey.of(field, spec);
+            return new GraphRequest(
+                    graphs, onDisk, Stream.concat(codes.stream(), Stream.of(key)).toList());
+        }
         HnswIndex index = HnswIndex.of(mode, parameters);
         boolean storesCodes =
                 mode.family() == IndexMode.Family.FLAT
@@ -104,6 +119,7 @@ public record GraphRequest(List<GraphDefinition> graphs, Set<GraphDefinition> on
         var graph = new GraphDefinition(field, mode.metric(), index == null ? null : index.graph());
         var mapped = new HashSet<>(onDisk);
         if (parameters.intValue(IndexParameter.ON_DISK, 0) == 1) mapped.add(graph);
-        return new GraphRequest(Stream.concat(graphs.stream(), Stream.of(graph)).toList(), mapped);
+        return new GraphRequest(
+                Stream.concat(graphs.stream(), Stream.of(graph)).toList(), mapped, codes);
     }
 }

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 public final class SegmentGraph {
     private final GraphDefinition definition;
     private final SidecarGraphFile.Contents contents;
-    private final @Nullable SidecarGraphFile file;
+    private final @Nullable SidecarFile file;
     private final GraphHandle stored;
     private final GraphMemory memory;
     private volatile @Nullable GraphHandle copy;
@@ -44,7 +44,7 @@ public final class SegmentGraph {
     SegmentGraph(
             GraphDefinition definition,
             SidecarGraphFile.Contents contents,
-            @Nullable SidecarGraphFile file,
+            @Nullable SidecarFile file,
             GraphHandle stored,
             GraphMemory memory) {
         this.definition = definition;
@@ -173,7 +173,7 @@ public final class SegmentGraph {
         return contents.duplicates();
     }
 
-    @Nullable SidecarGraphFile file() {
+    @Nullable SidecarFile file() {
         return file;
     }
 

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** What all readers of one segment share. It is closed with the last of them. Thread-safe. */
-final class SegmentSidecars implements Closeable {
+public final class SegmentSidecars implements Closeable {
     private final SidecarDirectory directory;
     private final SegmentInfo segment;
     private final List<SegmentGraph> graphs = new CopyOnWriteArrayList<>();
@@ -37,11 +38,26 @@ final class SegmentSidecars implements Closeable {
         return null;
     }
 
+    /** Like {@link #of}, for a segment of a collection. */
+    public static SegmentSidecars require(LeafReader reader) {
+        return Objects.requireNonNull(of(reader));
+    }
+
+    /** Returns whether the segment had such a file when its collection was opened. Does no I/O. */
+    public boolean hadFiles(String suffix) {
+        return directory.hadFiles(segment.name, suffix);
+    }
+
+    public void deleteFilesExcept(String suffix, List<SidecarFile> kept) {
+        directory.deleteFilesExcept(
+                segment.name, suffix, kept.stream().map(SidecarFile::name).toList());
+    }
+
     SidecarDirectory directory() {
         return directory;
     }
 
-    SegmentInfo segment() {
+    public SegmentInfo segment() {
         return segment;
     }
 

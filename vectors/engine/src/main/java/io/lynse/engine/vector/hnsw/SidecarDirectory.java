@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps each {@link SidecarGraphFile} and index file as long as its segment. The files belong to no
+ * Keeps each {@link SidecarFile} and index file as long as its segment. The files belong to no
  * commit, so checkpoint transfers and backups omit them, and Lucene would delete them if this class
  * did not hide them. A release that does not know a suffix therefore deletes its files when it
  * opens the index.
@@ -28,12 +28,17 @@ public final class SidecarDirectory extends FilterDirectory {
 
     public static final String INDEX_SUFFIX = ".index";
 
+    public static final String CODES_SUFFIX = ".codeindex";
+    public static final String QUANTIZED_SUFFIX = ".quantized";
     static final String GRAPH_SUFFIX = ".graph";
     private static final String SEGMENT_INFO_SUFFIX = ".si";
 
     private final Path path;
     private final Map<IndexReader.CacheKey, SegmentSidecars> byCore = new ConcurrentHashMap<>();
     private final LongPredicate hasSpaceFor;
+
+    /** The result of the last listing, which saves a listing for each segment that is opened. */
+    private volatile List<String> listed = List.of();
 
     public SidecarDirectory(FSDirectory in, LongPredicate hasSpaceFor) {
         super(in);
@@ -74,21 +79,29 @@ public final class SidecarDirectory extends FilterDirectory {
     }
 
     private static boolean isSidecar(String name) {
-        return name.endsWith(GRAPH_SUFFIX) || name.endsWith(INDEX_SUFFIX);
+        return name.endsWith(GRAPH_SUFFIX)
+                || name.endsWith(INDEX_SUFFIX)
+                || name.endsWith(CODES_SUFFIX)
+                || name.endsWith(QUANTIZED_SUFFIX);
     }
 
     /** Deletes the files whose segment is gone, as after a crash. */
     public void deleteOrphans() throws IOException {
-        for (String name : in.listAll()) {
-            if (!isSidecar(name)) continue;
+        listed = Arrays.stream(in.listAll()).filter(SidecarDirectory::isSidecar).toList();
+        for (String name : listed) {
             String segment = IndexFileNames.stripExtension(name);
             if (Files.notExists(path.resolve(segment + SEGMENT_INFO_SUFFIX)))
                 IOUtils.deleteFilesIgnoringExceptions(path.resolve(name));
         }
     }
 
-    void deleteGraphsExcept(String segment, List<String> kept) {
-        deleteSidecars(segment + ".*" + GRAPH_SUFFIX, kept);
+    boolean hadFiles(String segment, String suffix) {
+        return listed.stream()
+                .anyMatch(name -> name.endsWith(suffix) && name.startsWith(segment + "."));
+    }
+
+    void deleteFilesExcept(String segment, String suffix, List<String> kept) {
+        deleteSidecars(segment + ".*" + suffix, kept);
     }
 
     SegmentSidecars sidecarsOf(SegmentReader segment) {

@@ -18,7 +18,7 @@ public final class VectorDocs {
         this.docs = docs;
     }
 
-    static VectorDocs all(int segmentRows) {
+    public static VectorDocs all(int segmentRows) {
         return new VectorDocs(segmentRows, null);
     }
 
@@ -55,7 +55,7 @@ public final class VectorDocs {
     }
 
     /** Returns the documents, or none if all have a vector. Do not modify the array. */
-    int[] encode() {
+    public int[] encode() {
         return docs == null ? new int[0] : docs;
     }
 }

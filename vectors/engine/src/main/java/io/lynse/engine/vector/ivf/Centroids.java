@@ -1,6 +1,8 @@
 package io.lynse.engine.vector.ivf;
 
 import io.lynse.engine.vector.Distances;
+import io.lynse.engine.vector.codes.CodeInput;
+import io.lynse.engine.vector.codes.CodeOutput;
 import io.lynse.engine.vector.codes.SourceVectors;
 import io.lynse.engine.vector.codes.VectorMath;
 import io.lynse.model.index.Metric;
@@ -37,8 +39,8 @@ final class Centroids {
      */
     Centroids(SourceVectors source, Metric metric, int count, Runnable checkCancelled)
             throws IOException {
-        spherical = metric != Metric.L2 && metric != Metric.HAMMING;
-        binary = metric == Metric.HAMMING || metric == Metric.JACCARD;
+        spherical = isSpherical(metric);
+        binary = isBinary(metric);
         origin = new float[source.dimension()];
         int[] rows = source.sample(sampleRows(count, source.dimension()));
         if (!binary) {
@@ -55,6 +57,21 @@ final class Centroids {
             set(c, sample[(int) ((long) c * sample.length / count)].clone());
         }
         for (int round = 0; round < ROUNDS; round++) move(sample, checkCancelled);
+    }
+
+    Centroids(Metric metric, CodeInput in) {
+        spherical = isSpherical(metric);
+        binary = isBinary(metric);
+        origin = in.readFloats();
+        halfSquares = in.readFloats();
+        centroids = new float[halfSquares.length][];
+        Arrays.setAll(centroids, _ -> in.readFloats());
+    }
+
+    void write(CodeOutput out) throws IOException {
+        out.writeFloats(origin);
+        out.writeFloats(halfSquares);
+        for (float[] centroid : centroids) out.writeFloats(centroid);
     }
 
     /** Returns the heap that the training needs. */
@@ -147,5 +164,13 @@ final class Centroids {
     private static int sampleRows(int count, int dimension) {
         int affordable = SAMPLE_BYTES_MAX / (dimension * Float.BYTES);
         return Math.max(count, Math.min(count * SAMPLE_ROWS_PER_CENTROID, affordable));
+    }
+
+    private static boolean isSpherical(Metric metric) {
+        return metric != Metric.L2 && metric != Metric.HAMMING;
+    }
+
+    private static boolean isBinary(Metric metric) {
+        return metric == Metric.HAMMING || metric == Metric.JACCARD;
     }
 }

@@ -1,5 +1,7 @@
 package io.lynse.engine.vector.ivf;
 
+import io.lynse.engine.vector.codes.CodeInput;
+import io.lynse.engine.vector.codes.CodeOutput;
 import io.lynse.engine.vector.codes.RowCodes;
 import io.lynse.engine.vector.codes.SourceVectors;
 import io.lynse.engine.vector.codes.VectorMath;
@@ -83,6 +85,26 @@ public final class InvertedLists implements Accountable {
         slotNorms = new float[order == null ? 0 : rows.length];
         for (int slot = 0; slot < slotNorms.length; slot++) slotNorms[slot] = norms[rows[slot]];
         medianNorm = order == null ? 0 : norms[order[order.length / 2]];
+    }
+
+    /**
+     * Reads the output of {@link #write} onto the heap, where a later corruption cannot change a
+     * row number.
+     */
+    public InvertedLists(Metric metric, CodeInput in) {
+        centroids = new Centroids(metric, in);
+        starts = in.readInts();
+        rows = in.readInts();
+        slotNorms = in.readFloats();
+        medianNorm = in.readFloat();
+    }
+
+    public void write(CodeOutput out) throws IOException {
+        centroids.write(out);
+        out.writeInts(starts);
+        out.writeInts(rows);
+        out.writeFloats(slotNorms);
+        out.writeFloat(medianNorm);
     }
 
     /** Returns an upper bound for the heap that the constructor needs. */

@@ -1,5 +1,9 @@
 package io.lynse.engine.vector.kernels;
 
+import org.apache.lucene.store.DataInput;
+import org.apache.lucene.store.DataOutput;
+
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -31,8 +35,8 @@ import java.util.function.BooleanSupplier;
  *             norm      G doubles  norm of x
  * </pre>
  *
- * The data exists only in memory and is rebuilt after each restart, so the layout may depend on the
- * CPU.
+ * The layout depends on the CPU. The stored form is the mean, as little-endian floats, and then all
+ * groups.
  */
 final class QuantizedVectors implements AutoCloseable {
 
@@ -51,6 +55,7 @@ final class QuantizedVectors implements AutoCloseable {
     private static final int SAMPLE_ROWS = 1024;
     private static final int GROUPS_PER_CANCEL_CHECK = 256;
     private static final long CACHE_LINE = 64;
+    private static final int COPY_BYTES = 64 << 10;
 
     private final Arena arena;
     private final MemorySegment memory;
@@ -86,6 +91,39 @@ final class QuantizedVectors implements AutoCloseable {
         } catch (Throwable failure) {
             arena.close();
             throw failure;
+        }
+    }
+
+    static QuantizedVectors read(DataInput in, int rows, int dimension, Runnable checkCancelled)
+            throws IOException {
+        var mean = new float[dimension];
+        in.readFloats(mean, 0, dimension);
+        var arena = Arena.ofShared();
+        try {
+            var quantized = new QuantizedVectors(arena, rows, mean);
+            MemorySegment memory = quantized.memory;
+            var buffer = new byte[COPY_BYTES];
+            for (long at = 0; at < memory.byteSize(); at += COPY_BYTES) {
+                checkCancelled.run();
+                int length = (int) Math.min(COPY_BYTES, memory.byteSize() - at);
+                in.readBytes(buffer, 0, length);
+                MemorySegment.copy(buffer, 0, memory, ValueLayout.JAVA_BYTE, at, length);
+            }
+            return quantized;
+        } catch (Throwable failure) {
+            arena.close();
+            throw failure;
+        }
+    }
+
+    void write(DataOutput out, Runnable checkCancelled) throws IOException {
+        for (float component : mean) out.writeInt(Float.floatToRawIntBits(component));
+        var buffer = new byte[COPY_BYTES];
+        for (long at = 0; at < memory.byteSize(); at += COPY_BYTES) {
+            checkCancelled.run();
+            int length = (int) Math.min(COPY_BYTES, memory.byteSize() - at);
+            MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at, buffer, 0, length);
+            out.writeBytes(buffer, length);
         }
     }
 

@@ -5,6 +5,8 @@ import io.lynse.model.row.ElementType;
 
 import org.apache.lucene.codecs.lucene95.HasIndexSlice;
 import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.store.DataInput;
+import org.apache.lucene.store.DataOutput;
 import org.apache.lucene.store.MemorySegmentAccessInput;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,11 @@ import java.util.function.BooleanSupplier;
  * thread-safe. The owner must close this object only after the last search has finished.
  */
 public final class SegmentVectors implements AutoCloseable {
+
+    /**
+     * Covers the stored form of the quantized vectors, and the computation of their error bounds.
+     */
+    public static final int QUANTIZED_VERSION = 1;
 
     /** Up to this dimension, a dot product of codes and a sum of squared codes fit in an int. */
     private static final int DIMENSION_MAX = 1 << 17;
@@ -97,7 +104,28 @@ public final class SegmentVectors implements AutoCloseable {
      * the float32 size.
      */
     public long quantizedBytes() {
+        return quantizedBytes(rows, dimension);
+    }
+
+    public static long quantizedBytes(int rows, int dimension) {
         return QuantizedVectors.bytes(rows, dimension);
+    }
+
+    /** Identifies the layout of the quantized vectors on this CPU. */
+    public static String quantizedLayout() {
+        return "groups of " + Lanes.GROUP_ROWS;
+    }
+
+    public void writeQuantized(DataOutput out, Runnable checkCancelled) throws IOException {
+        quantized().write(out, checkCancelled);
+    }
+
+    /**
+     * Copies the output of {@link #writeQuantized} into memory. If the bytes prove corrupt, call
+     * {@link #discardQuantized}.
+     */
+    public void readQuantized(DataInput in, Runnable checkCancelled) throws IOException {
+        quantized = QuantizedVectors.read(in, rows, dimension, checkCancelled);
     }
 
     /**
@@ -114,6 +142,11 @@ public final class SegmentVectors implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        discardQuantized();
+    }
+
+    /** Frees the quantized vectors. No search may be running. */
+    public synchronized void discardQuantized() {
         QuantizedVectors current = quantized;
         if (current != null) current.close();
         quantized = null;

@@ -227,7 +227,7 @@ class IndexFilesIT {
         Map<String, Object> expected = answers(SEED);
         for (Path file : indexFiles()) inject(fault, file, file);
 
-        indexes().verify(_ -> true);
+        test.engine().indexes().derived(id).verify(_ -> true);
 
         assertThat(indexedAnswers(SEED)).isEqualTo(expected);
         assertThat(indexes().analyzedRows()).isEqualTo(2L * BATCH_ROWS * INDEXES);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -28,10 +29,10 @@ class BlockKernelTest {
         for (int i = 0; i < tables.length; i++) {
             tables[i] = (byte) (BlockKernel.ENTRY_MAX - random.nextInt(4));
         }
-        byte[] block = block(columns);
+        MemorySegment block = block(columns);
 
-        scalar.lookUp(block, tables, expected);
-        simd.lookUp(block, tables, actual);
+        scalar.lookUp(block, ROWS, columns, tables, expected);
+        simd.lookUp(block, ROWS, columns, tables, actual);
 
         assertThat(actual).isEqualTo(expected);
     }
@@ -39,17 +40,30 @@ class BlockKernelTest {
     @Test
     void bothKernelsComputeTheSameProductsAndSelectTheSameRows() {
         int[] query = random.ints(40, -1_023, 1_024).toArray();
-        byte[] block = block(query.length);
+        MemorySegment block = block(query.length);
         var factors = new float[2 * ScoreEstimator.BLOCK_FACTORS];
         for (int i = 0; i < factors.length; i++) factors[i] = random.nextFloat();
         var estimator = new ScoreEstimator(1e-5f, -1, 0.5f, 2);
 
-        scalar.multiply(block, query, expected);
-        simd.multiply(block, query, actual);
+        scalar.multiply(block, ROWS, query, expected);
+        simd.multiply(block, ROWS, query, actual);
 
         assertThat(actual).isEqualTo(expected);
-        long selected = simd.select(estimator, actual, factors, 1, 0.7f);
-        assertThat(selected).isEqualTo(scalar.select(estimator, expected, factors, 1, 0.7f));
+        long selected =
+                simd.select(
+                        estimator,
+                        actual,
+                        MemorySegment.ofArray(factors),
+                        ScoreEstimator.BLOCK_BYTES,
+                        0.7f);
+        assertThat(selected)
+                .isEqualTo(
+                        scalar.select(
+                                estimator,
+                                expected,
+                                MemorySegment.ofArray(factors),
+                                ScoreEstimator.BLOCK_BYTES,
+                                0.7f));
         assertThat(Long.bitCount(selected)).isBetween(1, ROWS - 1);
     }
 
@@ -71,9 +85,9 @@ class BlockKernelTest {
         }
     }
 
-    private byte[] block(int columns) {
-        var block = new byte[columns * ROWS];
+    private MemorySegment block(int columns) {
+        var block = new byte[ROWS + columns * ROWS];
         random.nextBytes(block);
-        return block;
+        return MemorySegment.ofArray(block);
     }
 }

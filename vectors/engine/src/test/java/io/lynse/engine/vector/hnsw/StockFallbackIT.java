@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
-import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.vector.kernels.FlatScanner;
+import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;

@@ -1,5 +1,6 @@
 package io.lynse.engine.vector.hnsw.merge;
 
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.vector.hnsw.CollectionGraphs;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -95,6 +97,7 @@ public final class GraphMerges {
     private final LongSupplier clock;
     private final TieredMergePolicy tiered = new TieredMergePolicy();
     private final Policy policy = new Policy();
+    private final AtomicInteger runningMerges = new AtomicInteger();
     private final CollectionGraphs graphs;
     private final List<GraphMerge> proposed = new CopyOnWriteArrayList<>();
     private volatile GraphRequest requested = GraphRequest.NONE;
@@ -110,11 +113,16 @@ public final class GraphMerges {
     /**
      * @param buildCounter counts the graph builds of this collection
      */
-    public GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener) {
-        this(builds, buildCounter, listener, System::nanoTime);
+    public GraphMerges(
+            DerivedIndexes indexes,
+            GraphBuilds builds,
+            GraphBuildCounter buildCounter,
+            Listener listener) {
+        this(indexes, builds, buildCounter, listener, System::nanoTime);
     }
 
     GraphMerges(
+            DerivedIndexes indexes,
             GraphBuilds builds,
             GraphBuildCounter buildCounter,
             Listener listener,
@@ -123,7 +131,7 @@ public final class GraphMerges {
         this.buildCounter = buildCounter;
         this.listener = listener;
         this.clock = clock;
-        graphs = new CollectionGraphs(builds, buildCounter, listener, clock);
+        graphs = new CollectionGraphs(indexes, builds, buildCounter, listener::onMergeEnded);
     }
 
     /**
@@ -140,19 +148,20 @@ public final class GraphMerges {
         // Lucene publishes a merged segment after the warmer, so its first search is already fast.
         config.setMergedSegmentWarmer(
                 segment -> {
-                    if (!(RUNNING.get() instanceof TrackedMerge merge)) return;
-                    indexer.accept(segment, merge);
-                    graphs.prepareMerged(segment, merge.sourcesOf(segment), merge::checkAborted);
+                    if (RUNNING.get() instanceof TrackedMerge merge) indexer.accept(segment, merge);
                 });
     }
 
-    /** Starts to load the reader's graphs that searches will use. Does not block. */
-    public void loadGraphs(DirectoryReader reader) {
+    /** Takes the dimension from the published segments. */
+    public void onPublished(DirectoryReader reader) {
         if (!reader.leaves().isEmpty()) {
             LeafReader first = reader.leaves().getFirst().reader();
             dimension = first.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
         }
-        graphs.onPublished(reader);
+    }
+
+    public boolean isMerging() {
+        return runningMerges.get() > 0;
     }
 
     public CollectionGraphs graphs() {
@@ -465,6 +474,7 @@ public final class GraphMerges {
         @Override
         protected void doMerge(MergeSource source, MergePolicy.OneMerge merge) throws IOException {
             boolean done = false;
+            runningMerges.incrementAndGet();
             try {
                 ScopedValue.where(RUNNING, merge)
                         .where(
@@ -477,6 +487,7 @@ public final class GraphMerges {
                                 });
                 done = true; // Also reached if the merge was aborted.
             } finally {
+                runningMerges.decrementAndGet();
                 if (!done) countFailure(merge);
                 listener.onMergeEnded();
             }

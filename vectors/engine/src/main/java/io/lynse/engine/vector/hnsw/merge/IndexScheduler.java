@@ -2,6 +2,7 @@ package io.lynse.engine.vector.hnsw.merge;
 
 import io.lynse.engine.resources.IndexFileResources;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
+import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.resource.TaskPool;
 
@@ -14,6 +15,7 @@ public final class IndexScheduler implements AutoCloseable {
     private final GraphBuilds builds;
     private final TaskGroup tasks;
     private final IndexFileResources indexFiles;
+    private final VectorQuantizer quantizer;
     private volatile Runnable checkpointRequest = () -> {};
 
     /** Uses private threads. */
@@ -21,13 +23,19 @@ public final class IndexScheduler implements AutoCloseable {
         this(
                 builds,
                 TaskPool.fixed("lynse-index", 1).exclusiveGroup(),
-                IndexFileResources.of(TaskPool.lowPriority("lynse-field-index").exclusiveGroup()));
+                IndexFileResources.UNLIMITED,
+                VectorQuantizer.DISABLED);
     }
 
     /**
      * @param tasks is closed together with this
      */
-    public IndexScheduler(GraphBuilds builds, TaskGroup tasks, IndexFileResources indexFiles) {
+    public IndexScheduler(
+            GraphBuilds builds,
+            TaskGroup tasks,
+            IndexFileResources indexFiles,
+            VectorQuantizer quantizer) {
+        this.quantizer = quantizer;
         this.indexFiles = indexFiles;
         this.builds = builds;
         this.tasks = tasks;
@@ -35,6 +43,10 @@ public final class IndexScheduler implements AutoCloseable {
 
     public IndexFileResources indexFiles() {
         return indexFiles;
+    }
+
+    public VectorQuantizer quantizer() {
+        return quantizer;
     }
 
     public GraphBuilds builds() {
@@ -54,7 +66,7 @@ public final class IndexScheduler implements AutoCloseable {
     }
 
     /** Runs the task asynchronously. Drops it if the node is shutting down. */
-    private void submit(Runnable task) {
+    public void submit(Runnable task) {
         // If the task is cancelled, the next start finds the merged files or merges again.
         tasks.execute(task);
     }
@@ -86,6 +98,5 @@ public final class IndexScheduler implements AutoCloseable {
     @Override
     public void close() {
         tasks.close();
-        indexFiles.close();
     }
 }

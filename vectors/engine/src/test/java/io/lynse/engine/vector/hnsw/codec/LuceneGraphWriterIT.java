@@ -3,6 +3,7 @@ package io.lynse.engine.vector.hnsw.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.vector.graph.Links;
 import io.lynse.engine.vector.graph.scoring.GraphCodes;
@@ -16,7 +17,6 @@ import io.lynse.engine.vector.hnsw.GraphSpec;
 import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
 import io.lynse.engine.vector.hnsw.merge.GraphMerge;
-import io.lynse.engine.vector.hnsw.merge.GraphMerges;
 import io.lynse.model.index.Metric;
 import io.lynse.model.row.ElementType;
 
@@ -193,13 +193,14 @@ class LuceneGraphWriterIT {
             throws IOException {
         try (Directory stored = onDisk(path, rows(), true);
                 DirectoryReader reader = DirectoryReader.open(stored)) {
-            CollectionGraphs graphs = load(reader, memory(0));
+            var indexes = new DerivedIndexes(stored, () -> {});
+            CollectionGraphs graphs = load(indexes, reader, memory(0));
             Path file = graphFiles(path).getFirst();
             byte[] intact = Files.readAllBytes(file);
             Files.write(file, new byte[intact.length / 2], StandardOpenOption.WRITE);
 
-            graphs.verify(_ -> true);
-            graphs.onPublished(reader);
+            indexes.verify(_ -> true);
+            indexes.onPublished(reader);
 
             await().atMost(Duration.ofMinutes(1)).until(() -> !graphs.isLoading());
             assertThat(file).hasBinaryContent(intact);
@@ -333,22 +334,19 @@ class LuceneGraphWriterIT {
     }
 
     private static CollectionGraphs load(DirectoryReader reader, GraphMemory memory) {
-        var ignoring =
-                new GraphMerges.Listener() {
-                    @Override
-                    public void onMergeEnded() {}
+        return load(new DerivedIndexes(reader.directory(), () -> {}), reader, memory);
+    }
 
-                    @Override
-                    public void onWriteFailure() {}
-                };
+    private static CollectionGraphs load(
+            DerivedIndexes indexes, DirectoryReader reader, GraphMemory memory) {
         var graphs =
                 new CollectionGraphs(
+                        indexes,
                         new GraphBuilds(Long.MAX_VALUE, memory),
                         new GraphBuildCounter(),
-                        ignoring,
-                        () -> 0);
+                        () -> {});
         graphs.request(GraphRequest.of(SPEC));
-        graphs.onPublished(reader);
+        indexes.onPublished(reader);
         await().atMost(Duration.ofMinutes(1)).until(() -> !graphs.isLoading());
         return graphs;
     }

@@ -3,6 +3,7 @@ package io.lynse.engine.vector.hnsw.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
@@ -178,7 +179,8 @@ class GraphMergesIT {
                         failed.incrementAndGet();
                     }
                 };
-        return new GraphMerges(builds, buildCounter, listener, nanos::get);
+        return new GraphMerges(
+                new DerivedIndexes(disk, () -> {}), builds, buildCounter, listener, nanos::get);
     }
 
     private void add(int rows) throws IOException {

@@ -1,6 +1,5 @@
-package io.lynse.engine.derived.codes;
+package io.lynse.engine.vector.codes;
 
-import io.lynse.engine.vector.codes.CodeFormat;
 import io.lynse.engine.vector.ivf.ListSpec;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;

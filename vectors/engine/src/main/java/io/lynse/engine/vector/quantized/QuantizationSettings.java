@@ -1,4 +1,4 @@
-package io.lynse.engine.search;
+package io.lynse.engine.vector.quantized;
 
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;

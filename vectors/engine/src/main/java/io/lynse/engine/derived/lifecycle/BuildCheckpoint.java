@@ -1,4 +1,4 @@
-package io.lynse.engine.derived.files;
+package io.lynse.engine.derived.lifecycle;
 
 import io.lynse.compute.CoreScheduler;
 import io.lynse.compute.CoreTicket;
@@ -10,17 +10,17 @@ import java.util.function.BooleanSupplier;
  * Stops a build when it is cancelled, and runs it on a core from the builds' share. Not
  * thread-safe.
  */
-final class BuildCheckpoint implements Runnable, AutoCloseable {
+public final class BuildCheckpoint implements Runnable, AutoCloseable {
 
     private final CoreScheduler scheduler = CoreScheduler.ofThisProcess();
     private final CoreTicket ticket = scheduler.newBuildThread();
     private final BooleanSupplier isCancelled;
 
-    BuildCheckpoint(BooleanSupplier isCancelled) {
+    public BuildCheckpoint(BooleanSupplier isCancelled) {
         this.isCancelled = isCancelled;
     }
 
-    static void cancelIf(boolean cancelled) {
+    public static void cancelIf(boolean cancelled) {
         if (cancelled) throw new CancellationException("the work on an index file was cancelled");
     }
 

@@ -1,0 +1,5 @@
+/** Keeps the quantized vectors that speed up exact searches. */
+@NullMarked
+package io.lynse.engine.vector.quantized;
+
+import org.jspecify.annotations.NullMarked;
