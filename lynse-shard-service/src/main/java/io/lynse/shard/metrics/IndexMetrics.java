@@ -66,6 +66,16 @@ public final class IndexMetrics implements MultiCollector {
         return MetricSnapshots.of(
                 states(all),
                 totals(samples),
+                MetricCatalog.gauge("lynse_collections_unverified")
+                        .dataPoint(
+                                point(
+                                        serving.values().stream()
+                                                .mapToInt(
+                                                        engine ->
+                                                                engine.health().verifying().size())
+                                                .sum(),
+                                        Labels.EMPTY))
+                        .build(),
                 MetricCatalog.gauge("lynse_collections_open")
                         .dataPoint(
                                 point(

@@ -36,6 +36,7 @@ class IndexMetricsIT {
                             state("ready", 0),
                             state("failed", 0),
                             "lynse_collections_open 1.0",
+                            "lynse_collections_unverified 0.0",
                             "lynse_index_collections{state=\"none\"} 1.0",
                             "lynse_index_build_heap_max_bytes ")
                     .doesNotContain("lynse_index_unlinked_rows{", "lynse_index_builds_total{");

@@ -19,7 +19,6 @@ import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.BatchPlan;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.Searcher;
-import io.lynse.engine.vector.hnsw.IndexStats;
 import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
@@ -96,7 +95,7 @@ final class CollectionReader {
                     views.record(id).removedVectors().requireMain();
                     float[][] one = {query.vector()};
                     validateQuery(one[0], view.dimension());
-                    collections.get(id).awaitGraphs(deadline);
+                    collections.awaitGraphs(id, deadline);
                     var plan =
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
                     reserveMemory(plan, memory);
@@ -129,10 +128,10 @@ final class CollectionReader {
                             "Invalid argument: vector field '" + name + "' does not exist"));
         }
         validateQuery(query.vector(), field.dimension());
-        collections.get(id).awaitGraphs(deadline);
         return views.withView(
                 id,
                 (info, view) -> {
+                    collections.awaitGraphs(id, deadline);
                     var plan =
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
                     reserveMemory(plan, memory);
@@ -236,7 +235,7 @@ final class CollectionReader {
                 id,
                 (info, view) -> {
                     views.record(id).removedVectors().requireMain();
-                    collections.get(id).awaitGraphs(deadline);
+                    collections.awaitGraphs(id, deadline);
                     var batch =
                             new BatchPlan(
                                     queries.count(), Math.min(options.k(), view.counts().live()));
@@ -388,26 +387,30 @@ final class CollectionReader {
     }
 
     CollectionStats stats(CollectionRecord record, boolean withFieldNames) {
+        if (!withFieldNames) return stats(record.info(), views.counts(record.info()), List.of());
         return views.withView(
                 record.info(),
-                (info, view) -> {
-                    RowCounts counts = view.counts();
-                    return new CollectionStats(
-                            info,
-                            counts.rows(),
-                            counts.tombstones(),
-                            counts.largestIntId(),
-                            counts.rowsEver(),
-                            counts.everHadStringIds(),
-                            withFieldNames
-                                    ? views.runOnPool(
-                                            view,
-                                            () ->
-                                                    new RowReader(view)
-                                                            .fieldNames(RequestMemory.unbounded()))
-                                    : List.of(),
-                            collections.directory(info.id()).toString());
-                });
+                (info, view) ->
+                        stats(
+                                info,
+                                view.counts(),
+                                views.runOnPool(
+                                        view,
+                                        () ->
+                                                new RowReader(view)
+                                                        .fieldNames(RequestMemory.unbounded()))));
+    }
+
+    private CollectionStats stats(CollectionInfo info, RowCounts counts, List<String> fieldNames) {
+        return new CollectionStats(
+                info,
+                counts.rows(),
+                counts.tombstones(),
+                counts.largestIntId(),
+                counts.rowsEver(),
+                counts.everHadStringIds(),
+                fieldNames,
+                collections.directory(info.id()).toString());
     }
 
     List<String> fieldNames(CollectionId id, RequestMemory memory, Deadline deadline) {
@@ -417,10 +420,6 @@ final class CollectionReader {
 
     ScanCost scanCost(CollectionId id) {
         return views.withView(id, (info, view) -> ScanCost.of(view, quantizedVectors));
-    }
-
-    IndexStats indexStats(CollectionId id) {
-        return views.withView(id, (info, view) -> collections.get(id).indexStats(view));
     }
 
     /**

@@ -129,7 +129,7 @@ record CollectionScorer(ViewRunner views, OpenCollections collections, EngineRes
             Query query,
             RequestMemory memory,
             Deadline deadline) {
-        collections.get(id).awaitGraphs(deadline);
+        collections.awaitGraphs(id, deadline);
         if (field != null)
             return resources.namedVectors.search(rows, field, query, memory, deadline);
 

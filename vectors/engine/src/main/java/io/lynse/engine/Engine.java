@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionLease;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.read.PurgeScan;
@@ -358,7 +359,7 @@ public final class Engine implements AutoCloseable {
      * restart. Does not open the collection.
      */
     public Lsn changedLsn(CollectionId id) {
-        return dataset().collections.get(id).applied();
+        return dataset().collections.changedLsn(id);
     }
 
     public InFlightWrites inFlightWrites() {
@@ -685,12 +686,14 @@ public final class Engine implements AutoCloseable {
 
     /** Flushes all applied rows to Lucene, without an fsync. */
     public void flush() {
-        dataset().collections.all().forEach(Collection::flush);
+        dataset().collections.allOpen().forEach(Collection::flush);
     }
 
     /** Requests a background flush. */
     public void requestFlush(CollectionId id) {
-        dataset().collections.get(id).requestFlush();
+        try (CollectionLease lease = dataset().collections.lease(id)) {
+            lease.collection().requestFlush();
+        }
     }
 
     public VectorQuantizer quantizer() {

@@ -103,9 +103,9 @@ public final class EngineHealth {
 
     /**
      * Returns the collections whose checksums are still being verified, because they were too large
-     * to verify at startup. They serve requests in the meantime. Rows returned with their vectors
-     * are verified against their hashes, but a search may miss a row whose vector is corrupt.
-     * Corruption makes the collection unavailable.
+     * to verify when they were opened, or have been closed since the start. They serve requests in
+     * the meantime. Rows returned with their vectors are verified against their hashes, but a
+     * search may miss a row whose vector is corrupt. Corruption makes the collection unavailable.
      */
     public List<CollectionId> verifying() {
         VectorDataset dataset = datasetIfOpen();
@@ -142,12 +142,20 @@ public final class EngineHealth {
     public List<CollectionId> openCollections() {
         VectorDataset dataset = datasetIfOpen();
         if (dataset == null) return List.of();
-        return dataset.catalog().generations().stream().map(info -> info.id()).toList();
+        return dataset.collections.activeIds().stream()
+                .filter(id -> dataset.catalog().byId(id).isPresent())
+                .toList();
+    }
+
+    /** Returns how often a collection has been opened or created since the store was opened. */
+    public long collectionOpenings() {
+        VectorDataset dataset = datasetIfOpen();
+        return dataset == null ? 0 : dataset.collections.openings();
     }
 
     /** Returns the number of collections that all engines of the process keep open together. */
     public int openCollectionsMax() {
-        return io.lynse.memory.MemoryPlan.ofThisProcess().openCollectionsMax();
+        return resources.openCollections.limit();
     }
 
     /** Returns the use of each memory budget for indexes in the whole process, by metric label. */

@@ -1,11 +1,15 @@
 package io.lynse.engine;
 
+import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionLease;
+import io.lynse.engine.collection.CollectionStatus;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.derived.files.StoredIndexes;
 import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexStats;
+import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.RemovedVectors;
@@ -19,10 +23,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The state and the declarations of an engine's indexes. Thread-safe. A method that takes a
- * collection id can throw a {@link LynseException} with NotFound or Unavailable.
+ * collection id can throw a {@link LynseException} with NotFound or Unavailable. The states and
+ * statistics of a closed collection come from its summary.
  */
 public final class EngineIndexes {
 
@@ -38,7 +45,9 @@ public final class EngineIndexes {
 
     /** Returns the current state of the collection's index. */
     public IndexState state(CollectionId id) {
-        return dataset().collections.get(id).indexState();
+        return dataset()
+                .collections
+                .peek(id, Collection::indexState, (status, _) -> status.state());
     }
 
     /**
@@ -47,10 +56,28 @@ public final class EngineIndexes {
      * loaded.
      */
     public IndexState progress(CollectionId id) {
-        VectorDataset dataset = dataset();
-        var collection = dataset.collections.get(id);
+        return peek(id, Collection::indexProgress, CollectionStatus::progress);
+    }
+
+    private <T> T peek(
+            CollectionId id,
+            BiFunction<Collection, ReadView, T> ifOpen,
+            Function<CollectionStatus, T> ifClosed) {
+        return dataset()
+                .collections
+                .peek(id, open -> withView(open, ifOpen), (status, _) -> ifClosed.apply(status));
+    }
+
+    private <T> T withOpened(CollectionId id, Function<Collection, T> function) {
+        try (CollectionLease lease = dataset().collections.lease(id)) {
+            return function.apply(lease.collection());
+        }
+    }
+
+    private static <T> T withView(
+            Collection collection, BiFunction<Collection, ReadView, T> function) {
         try (var view = collection.view()) {
-            return collection.indexProgress(view);
+            return function.apply(collection, view);
         } catch (IOException failure) {
             throw collection.reportFailure(failure);
         } catch (InternalError unreadable) {
@@ -74,7 +101,7 @@ public final class EngineIndexes {
                 rows ->
                         new IndexSurvey(
                                         dataset.views.record(id),
-                                        dataset.collections.get(id),
+                                        withOpened(id, leased -> leased),
                                         rows.view(),
                                         resources)
                                 .run());
@@ -92,12 +119,12 @@ public final class EngineIndexes {
 
     /** Returns the {@link #progress} that the node reports to coordinators and clients. */
     public IndexState.Report report(CollectionId id) {
-        boolean lacksFieldIndexes = stored(id).lacksDeclared();
-        IndexState progress = progress(id);
+        CollectionStatus status = peek(id, Collection::status, closed -> closed);
+        IndexState progress = status.progress();
         // Rows leave their graphs during a purge, so the indexes are not ready before it ends.
         if (!RemovedVectors.unpurged(dataset().catalog().properties(id)).isEmpty())
             progress = progress.and(new IndexState(IndexState.Phase.BUILDING, 0, 0, null));
-        return new IndexState.Report(progress, lacksFieldIndexes);
+        return new IndexState.Report(progress, status.lacksFieldIndexes());
     }
 
     /**
@@ -105,7 +132,7 @@ public final class EngineIndexes {
      */
     public boolean isCold(CollectionId id) {
         return state(id).phase() == IndexState.Phase.BUILDING
-                || dataset().collections.get(id).isLoadingGraph()
+                || dataset().collections.peek(id, Collection::isLoadingGraph, (_, _) -> false)
                 || progress(id).isFarBehind();
     }
 
@@ -116,17 +143,29 @@ public final class EngineIndexes {
      *     collection is dropped. The state's phase gives the outcome.
      */
     public CompletableFuture<IndexState> built(CollectionId id) {
-        return dataset().collections.get(id).indexBuilt();
+        return awaitOpened(id, Collection::indexBuilt);
     }
 
     /** Like {@link #built}, but does not wait for a graph. */
     public CompletableFuture<IndexState> codesBuilt(CollectionId id) {
-        return dataset().collections.get(id).codesBuilt();
+        return awaitOpened(id, Collection::codesBuilt);
+    }
+
+    /** Keeps the collection open during the wait, because closing would complete the future. */
+    private CompletableFuture<IndexState> awaitOpened(
+            CollectionId id, Function<Collection, CompletableFuture<IndexState>> wait) {
+        CollectionLease lease = dataset().collections.lease(id);
+        try {
+            return wait.apply(lease.collection()).whenComplete((_, _) -> lease.close()).copy();
+        } catch (RuntimeException failure) {
+            lease.close();
+            throw failure;
+        }
     }
 
     /** Returns statistics for the collection's index. Does not block. */
     public IndexStats stats(CollectionId id) {
-        return dataset().reads.indexStats(id);
+        return peek(id, Collection::indexStats, CollectionStatus::indexStats);
     }
 
     /**
@@ -152,11 +191,11 @@ public final class EngineIndexes {
     }
 
     public DerivedIndexes derived(CollectionId id) {
-        return dataset().collections.get(id).derivedIndexes();
+        return withOpened(id, Collection::derivedIndexes);
     }
 
     public StoredIndexes stored(CollectionId id) {
-        return dataset().collections.get(id).storedIndexes();
+        return withOpened(id, Collection::storedIndexes);
     }
 
     private VectorDataset dataset() {

@@ -2,6 +2,7 @@ package io.lynse.engine;
 
 import io.lynse.compute.ComputePool;
 import io.lynse.compute.CoreScheduler;
+import io.lynse.engine.collection.OpenCollectionLimit;
 import io.lynse.engine.derived.cache.SegmentIndexCache;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
@@ -46,6 +47,7 @@ public final class EngineResources implements AutoCloseable {
     final IndexDeclaration.Decoder indexDecoder;
     final StorageResources storage;
     final FlushResources flushes;
+    final OpenCollectionLimit openCollections;
     final ComputePool searchPool;
     final VectorQuantizer quantizedVectors;
 
@@ -76,10 +78,10 @@ public final class EngineResources implements AutoCloseable {
     final Semaphore warmUpPermit = new Semaphore(1);
 
     /**
-     * Creates resources with the process-wide limits of the settings: the memtable budget, the
-     * search threads and queue, the memory of indexes, the choice of kernels and the scrub
-     * settings. An engine that is opened with shared resources ignores these values in its own
-     * settings.
+     * Creates resources with the process-wide limits of the settings: the memtable budget, the open
+     * collections, the search threads and queue, the memory of indexes, the choice of kernels and
+     * the scrub settings. An engine that is opened with shared resources ignores these values in
+     * its own settings.
      */
     public EngineResources(EngineSettings settings) {
         this(settings, IndexDeclaration.Decoder.NONE);
@@ -108,6 +110,7 @@ public final class EngineResources implements AutoCloseable {
             long codeIndexBytesMax,
             IndexDeclaration.Decoder indexDecoder) {
         this.indexDecoder = indexDecoder;
+        openCollections = new OpenCollectionLimit(settings.openCollectionsMax());
         IndexMemory memory = settings.indexMemory();
         segmentIndexes = new SegmentIndexCache(memory.segmentIndexBytes());
         codeIndexes = new IndexBudget(MemoryUse.CODE_INDEXES, codeIndexBytesMax);
@@ -163,6 +166,7 @@ public final class EngineResources implements AutoCloseable {
     @Override
     public void close() {
         mappingChecks.close();
+        openCollections.close();
         searchPool.close();
         quantizedVectors.close();
         filterCodes.close();

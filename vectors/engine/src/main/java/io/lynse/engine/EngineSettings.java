@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.compute.CoreScheduler;
+import io.lynse.engine.collection.OpenCollectionLimit;
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.vector.quantized.QuantizationSettings;
 import io.lynse.memory.MemoryPlan;
@@ -43,6 +44,7 @@ import java.time.Duration;
  * @param scrubBytesPerSecond the read rate of the periodic scrub that detects disk corruption, or 0
  *     to disable it
  * @param scrubInterval the time between the starts of two scrub passes
+ * @param openCollectionsMax the number of open collections above which idle ones are closed
  */
 public record EngineSettings(
         Path directory,
@@ -62,7 +64,8 @@ public record EngineSettings(
         long verifyOnOpenBytes,
         RetentionLimits retention,
         long scrubBytesPerSecond,
-        Duration scrubInterval) {
+        Duration scrubInterval,
+        int openCollectionsMax) {
 
     private static final long MIB = 1 << 20;
 
@@ -72,6 +75,10 @@ public record EngineSettings(
         atLeastOne("checkpointLogBytes", checkpointLogBytes);
         atLeastOne("searchThreads", searchThreads);
         atLeastOne("searchQueueMax", searchQueueMax);
+        if (openCollectionsMax < 0) {
+            throw new IllegalArgumentException(
+                    "openCollectionsMax must not be negative: " + openCollectionsMax);
+        }
         if (scrubBytesPerSecond < 0) {
             throw new IllegalArgumentException(
                     "scrubBytesPerSecond must not be negative: " + scrubBytesPerSecond);
@@ -116,7 +123,8 @@ public record EngineSettings(
                 .verifyOnOpenBytes(verifyOnOpenBytes)
                 .retention(retention)
                 .scrubBytesPerSecond(scrubBytesPerSecond)
-                .scrubInterval(scrubInterval);
+                .scrubInterval(scrubInterval)
+                .openCollectionsMax(openCollectionsMax);
     }
 
     StorageSettings storage(LogSettings log, DiskSpace space) {
@@ -157,6 +165,7 @@ public record EngineSettings(
         private RetentionLimits retention = RetentionLimits.DEFAULT;
         private long scrubBytesPerSecond = 20 * MIB;
         private Duration scrubInterval = Duration.ofDays(1);
+        private int openCollectionsMax = OpenCollectionLimit.defaultLimit();
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -252,6 +261,11 @@ public record EngineSettings(
             return this;
         }
 
+        public Builder openCollectionsMax(int value) {
+            openCollectionsMax = value;
+            return this;
+        }
+
         public EngineSettings build() {
             return new EngineSettings(
                     directory,
@@ -271,7 +285,8 @@ public record EngineSettings(
                     verifyOnOpenBytes,
                     retention,
                     scrubBytesPerSecond,
-                    scrubInterval);
+                    scrubInterval,
+                    openCollectionsMax);
         }
     }
 }

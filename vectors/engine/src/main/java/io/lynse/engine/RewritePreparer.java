@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionLease;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.view.ReadView;
@@ -42,8 +43,8 @@ public final class RewritePreparer {
         Ids ids = patchedIds(change);
         if (ids.size() < ROWS_MIN) return;
         Deadline limit = deadline.atMost(Duration.ofNanos(deadline.remainingNanos() / 2));
-        try {
-            Collection collection = collections.getForRead(id);
+        try (CollectionLease lease = collections.lease(id)) {
+            Collection collection = lease.collection();
             try (ReadView view = collection.view()) {
                 prefetch(view, ids, limit);
             }

@@ -7,7 +7,7 @@ import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.changes.ChangeLists;
 import io.lynse.engine.checksum.RetainedViews;
 import io.lynse.engine.checksum.RowChecksums;
-import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionEnvironment;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
@@ -30,7 +30,6 @@ import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
-import io.lynse.storage.resource.TaskGroup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +59,6 @@ final class VectorDataset implements Dataset {
     private final FlushScheduler flushes;
     private final IndexScheduler indexing;
     private final CollectionUpdates updates;
-    private final TaskGroup verifications;
 
     private final @Nullable Path warmUpDirectory; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
@@ -91,14 +89,18 @@ final class VectorDataset implements Dataset {
                         resources.mergeFollowUps.newGroup(),
                         indexFiles,
                         resources.quantizedVectors);
-        verifications = resources.verifications.newGroup();
         collections =
                 new OpenCollections(
-                        directory.resolve(DirectoryLayout.COLLECTIONS),
-                        flushes,
-                        indexing,
-                        declarations,
-                        settings.verifyOnOpenBytes());
+                        new CollectionEnvironment(
+                                directory.resolve(DirectoryLayout.COLLECTIONS),
+                                flushes,
+                                indexing,
+                                declarations,
+                                resources.openCollections,
+                                settings.verifyOnOpenBytes(),
+                                resources.verifications.newGroup(),
+                                resources.readLoad::isHigh,
+                                checksums::compute));
         changes = new ChangeLists(resources.mergeFollowUps.newGroup());
         updates = new CollectionUpdates(collections, changes, catalog);
         views = new ViewRunner(updates::catalog, collections, resources);
@@ -111,12 +113,9 @@ final class VectorDataset implements Dataset {
     }
 
     void openCollections(Map<CollectionId, Lsn> flushed) {
-        collections.deleteOrphans(catalog());
         if (!catalog().erasures().isEmpty())
             collections.resumeErasure(catalog().erasures().getLast().lsn());
-        for (CollectionRecord record : catalog().storedRecords()) {
-            collections.open(record, flushed.getOrDefault(record.info().id(), Lsn.NONE));
-        }
+        collections.load(catalog(), flushed);
     }
 
     @Override
@@ -128,8 +127,7 @@ final class VectorDataset implements Dataset {
     public void start(Dataset.Host host) {
         flushes.pauseWhile(host.diskExhausted(), host.hasPendingDrop());
         indexing.onCheckpointRequest(host.requestCheckpoint());
-        collections.all().forEach(Collection::resumeIndex);
-        collections.verify(verifications, resources.readLoad::isHigh);
+        collections.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
@@ -178,19 +176,15 @@ final class VectorDataset implements Dataset {
         try {
             replayAfter.accept(collections.reopenAfterShortage(catalog(), applied));
             changes.discardAll("entries were replayed after a collection was reopened");
-            collections.onReplayFinished();
+            collections.finishReplay(null);
         } catch (RuntimeException | Error failed) {
-            collections.onReplayFailed(failed);
+            collections.finishReplay(failed);
         }
-        collections.verify(verifications, resources.readLoad::isHigh);
-        collections.all().forEach(Collection::resumeIndex);
     }
 
     @Override
     public boolean scrub(ScrubRateLimiter rateLimiter) {
-        boolean intact = true;
-        for (Collection each : collections.all()) intact &= each.scrub(rateLimiter);
-        return intact;
+        return collections.scrub(rateLimiter);
     }
 
     @Override
@@ -212,6 +206,7 @@ final class VectorDataset implements Dataset {
             Function<CollectionId, @Nullable String> reasonOf) {
         var reasons =
                 new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
+        if (!collections.anyFailed()) return reasons;
         for (CollectionRecord record : catalog().storedRecords()) {
             CollectionInfo info = record.info(); // A blob companion has its owner's name.
             String reason = reasonOf.apply(info.id());
@@ -234,7 +229,6 @@ final class VectorDataset implements Dataset {
             resources.warmUpPermit.release();
         }
         changes.close();
-        verifications.close();
         collections.close();
         flushes.close();
     }

@@ -1,11 +1,18 @@
 package io.lynse.engine;
 
 import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogCodec;
 import io.lynse.engine.catalog.CatalogImage;
+import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionEnvironment;
+import io.lynse.engine.collection.StagedSummaries;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
@@ -15,12 +22,14 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.entry.DecodedEntry;
+import io.lynse.storage.resource.TaskGroup;
 import io.lynse.wire.v1.CatalogState;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /** The entries, the catalog and the Lucene files of vector collections, for storage. */
@@ -110,5 +119,36 @@ final class VectorFormat implements DatasetFormat {
             throws IOException {
         CollectionInfo info = catalog.describe(id).orElseThrow();
         Collection.check(directory, info.dimension(), info.elementType(), flushed, cancelled);
+        var image = (CatalogImage) catalog;
+        long collectionsMax = image.nextId() - 1;
+        if (resources.openCollections.usesSummaries(collectionsMax)
+                && image.record(BlobCompanion.ownerOf(id)) instanceof CollectionRecord owner) {
+            summarize(
+                    Objects.requireNonNull(directory.getParent()),
+                    BlobCompanion.isCompanionId(id)
+                            ? Objects.requireNonNull(owner.blobCompanion())
+                            : owner);
+        }
+    }
+
+    private void summarize(Path root, CollectionRecord record) throws IOException {
+        try (var flushes =
+                        new FlushScheduler(
+                                settings.flushThresholds(), resources.flushes, observer);
+                var indexing = new IndexScheduler(resources.graphBuilds);
+                TaskGroup verifications = resources.verifications.newGroup()) {
+            StagedSummaries.add(
+                    new CollectionEnvironment(
+                            root,
+                            flushes,
+                            indexing,
+                            declarations,
+                            resources.openCollections,
+                            /* verifyOnOpenBytes= */ 0,
+                            verifications,
+                            () -> false,
+                            new RowChecksums()::compute),
+                    record);
+        }
     }
 }

@@ -4,11 +4,13 @@ import io.lynse.compute.ComputePool;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionLease;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.derived.container.IndexUnavailableException;
 import io.lynse.engine.filter.Filter;
 import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.ViewPart;
 import io.lynse.engine.warmup.ReadLoad;
@@ -149,7 +151,20 @@ final class ViewRunner {
     }
 
     <T> T withView(CollectionInfo info, ViewFunction<T> function) {
-        Collection collection = collections.getForRead(info.id());
+        try (CollectionLease lease = collections.lease(info.id())) {
+            return withView(lease.collection(), info, function);
+        }
+    }
+
+    /** Returns the counts without opening the collection. */
+    RowCounts counts(CollectionInfo info) {
+        return collections.peek(
+                info.id(),
+                open -> withView(open, info, (_, view) -> view.counts()),
+                (status, _) -> status.counts());
+    }
+
+    private <T> T withView(Collection collection, CollectionInfo info, ViewFunction<T> function) {
         ReadView view = collection.view();
         long startNanos = System.nanoTime();
         try {

@@ -32,6 +32,7 @@ import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -105,6 +106,15 @@ class EngineModelPropertyTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void matchesReferenceModel(long seed) {
+        run(seed, false);
+    }
+
+    @Test
+    void matchesReferenceModelWithOneOpenCollection() {
+        run(Long.getLong("lynse.seed", 1), true);
+    }
+
+    private void run(long seed, boolean closes) {
         random = new Random(seed);
         dimension = 1 + random.nextInt(40);
         float16 = seed % 2 == 0;
@@ -125,6 +135,7 @@ class EngineModelPropertyTest {
                         .checkpointInterval(Duration.ofHours(1))
                         .quantization(quantization)
                         .build();
+        if (closes) settings = settings.toBuilder().openCollectionsMax(1).build();
         try (var engine = new TestEngine(settings, gate)) {
             CollectionId id =
                     engine.create(
@@ -132,11 +143,13 @@ class EngineModelPropertyTest {
                             random.nextBoolean() ? dimension : 0,
                             float16 ? ElementType.FLOAT16 : ElementType.FLOAT32);
             var rowChanges = new Random(~seed);
+            CollectionId other = closes ? engine.create("other") : null;
             for (int step = 0; step < STEPS; step++) {
                 step(engine, id);
                 if (random.nextInt(3) == 0)
                     engine.change(id, model, AttachmentChange.random(random, model));
                 if (rowChanges.nextInt(3) == 0) changeRows(engine, id, rowChanges);
+                if (other != null && step % 5 == 0) engine.closeAllExcept(other);
                 if (random.nextInt(4) == 0) compare(engine.engine(), id);
             }
             compare(engine.engine(), id);
@@ -299,6 +312,8 @@ class EngineModelPropertyTest {
 
     private void compareCopy(TestEngine engine, CollectionId id) {
         Path copy = temporary.resolve("copy");
+        // Closing starts checkpoints, beside which only a pinned one can be copied.
+        if (engine.engine().health().openCollectionsMax() <= 1) engine.engine().checkpoint();
         LiveCopy.of(engine.engine().directory(), copy);
         try (var copied = Engine.open(EngineSettings.of(copy))) {
             compare(copied, id);
@@ -308,6 +323,9 @@ class EngineModelPropertyTest {
 
     private void compare(Engine engine, CollectionId id) {
         if (gate.isHolding()) comparisonsDuringFlush++;
+        // These two checks do not open a closed collection.
+        assertThat(engine.stats(id, false).live()).isEqualTo(model.live().size());
+        ModelChecksum.assertMatches(engine, id, model);
         var stats = engine.stats(id, true);
         assertThat(stats.rows()).isEqualTo(model.rows.size());
         assertThat(stats.tombstones()).isEqualTo(model.deleted().size());
@@ -351,7 +369,6 @@ class EngineModelPropertyTest {
         } else {
             AttachmentAssertions.assertPagesMatch(engine, id, model);
         }
-        ModelChecksum.assertMatches(engine, id, model);
     }
 
     private List<NaiveCollection.Row> found(List<RowId> requested) {

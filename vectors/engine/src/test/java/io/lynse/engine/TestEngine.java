@@ -1,5 +1,7 @@
 package io.lynse.engine;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
@@ -15,6 +17,7 @@ import io.lynse.model.row.ElementType;
 import io.lynse.model.row.HybridClock;
 import io.lynse.model.row.Ids;
 import io.lynse.model.row.RowBatch;
+import io.lynse.model.row.RowId;
 import io.lynse.model.row.Vectors;
 import io.lynse.model.row.WriteKind;
 import io.lynse.storage.disk.DiskSpace;
@@ -36,6 +39,7 @@ import io.lynse.wire.v1.UpdateCollection;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +100,18 @@ public final class TestEngine implements AutoCloseable {
 
     public Engine engine() {
         return engine;
+    }
+
+    /** Reads another collection until a limit of one open collection has closed all the rest. */
+    public void closeAllExcept(CollectionId other) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .until(
+                        () -> {
+                            engine.hasRow(other, RowId.of(0));
+                            return engine.health().openCollections().equals(List.of(other));
+                        });
     }
 
     public void reopen() {

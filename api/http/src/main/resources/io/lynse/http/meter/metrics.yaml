@@ -239,6 +239,7 @@ integrity:
 
 indexes:
   lynse_collections_open: Collections that are open in this process. Each member's shard counts separately.
+  lynse_collections_unverified: Collections whose files this process has not verified since its start, such as closed ones that the scrub has not reached.
   lynse_index_collections{state}: Available collections of this process, open or closed, by their `lynse_index_state`.
   lynse_index_state{database,collection,state}: >-
     1 for the current state: `none` (no index configured), `building` (the first build is not finished), `ready` (an

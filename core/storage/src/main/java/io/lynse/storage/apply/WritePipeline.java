@@ -97,6 +97,8 @@ public final class WritePipeline implements AutoCloseable {
         if (isDrop) makeRoomForDrop();
         // Checked again later; failing here avoids queuing behind a blocked append.
         if (wal.isStalled()) throw new LynseException(logStalledError());
+        if (entry.decoded().entry().targetCollection() instanceof CollectionId target)
+            files.prepareWrite(target);
         // Writes that wait for disk space may fill the queue until the drop is applied.
         boolean skipsQueue = isDrop && disk.isExhausted();
         long bytes = skipsQueue ? 0 : entry.payload().remaining() + (long) ENTRY_OVERHEAD_BYTES;

@@ -446,7 +446,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     unpinRequested = false;
                     wal.retention().expirePins();
                 }
-                if (now == Action.TRIM && unfinished) now = Action.ALL;
+                if (now == Action.TRIM && (unfinished || files.hasSlowReplay())) now = Action.ALL;
                 // Only a new commit releases the files that an erasure or a merge has replaced.
                 if (now == Action.TRIM && (eraser.isUnfinished() || files.hasReplacedFiles()))
                     now = Action.ALL;

@@ -89,4 +89,14 @@ record CombinedFiles(DatasetFiles first, DatasetFiles second) implements Dataset
     public Erasure erasure() {
         return first.erasure().and(second.erasure());
     }
+
+    @Override
+    public boolean hasSlowReplay() {
+        return first.hasSlowReplay() || second.hasSlowReplay();
+    }
+
+    @Override
+    public void prepareWrite(CollectionId id) {
+        filesOf(id).prepareWrite(id);
+    }
 }

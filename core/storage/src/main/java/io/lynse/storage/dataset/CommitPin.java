@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param generation the commit generation, as in the name of its {@code segments_N} file
  * @param lister lists the files of the commit
- * @param release releases the pin. Does nothing if the collection is closed.
+ * @param release releases the pin
  */
 public record CommitPin(long generation, FileLister lister, Runnable release)
         implements AutoCloseable {

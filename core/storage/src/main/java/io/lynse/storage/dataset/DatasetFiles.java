@@ -34,8 +34,8 @@ public interface DatasetFiles {
     Lsn flushedLsn(CollectionId id, Lsn applied);
 
     /**
-     * Returns the LSN that the last commit of a collection records, or {@link Lsn#NONE} if it is
-     * not open.
+     * Returns the LSN that the last commit of a collection records, or {@link Lsn#NONE} if it has
+     * none or has failed.
      */
     Lsn committedLsn(CollectionId id);
 
@@ -63,6 +63,22 @@ public interface DatasetFiles {
     default boolean hasReplacedFiles() {
         return false;
     }
+
+    /**
+     * Returns whether a replay would be slow, however small the entries since the last checkpoint
+     * are.
+     */
+    default boolean hasSlowReplay() {
+        return false;
+    }
+
+    /**
+     * Opens a closed collection before an entry for it is appended, so that the apply thread need
+     * not. {@link #unavailableReason} reports a lasting failure. Blocks.
+     *
+     * @throws io.lynse.error.LynseException Unavailable after a temporary failure
+     */
+    default void prepareWrite(CollectionId id) {}
 
     /** Returns the bytes that a commit rewrites, however little has changed. Does not block. */
     default long fixedCommitBytes() {

@@ -7,6 +7,7 @@ import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.changes.ChangeLists;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.CollectionLease;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.row.CopiedRows;
 import io.lynse.engine.view.ReadView;
@@ -46,6 +47,7 @@ import io.lynse.storage.entry.ApplyResult.RowsWritten;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -57,6 +59,7 @@ public final class CollectionUpdates {
 
     private final OpenCollections collections;
     private final ChangeLists changes;
+    private final List<CollectionLease> leases = new ArrayList<>();
     private volatile CatalogImage catalog;
 
     public CollectionUpdates(
@@ -76,6 +79,8 @@ public final class CollectionUpdates {
      * that the access has rejected.
      */
     public Result reapply(Lsn lsn, VectorOperation entry) {
+        if (entry.targetCollection() instanceof CollectionId target
+                && collections.isClosedAfter(target, lsn)) return new DatabaseChanged();
         return switch (entry) {
             case VectorOperation.WriteRows _,
                     VectorOperation.MarkRows _,
@@ -179,7 +184,7 @@ public final class CollectionUpdates {
                 case VectorOperation.ChangeRows(var id, var change, var clock) ->
                         changeRows(lsn, id, change, clock);
                 case VectorOperation.MarkRows(var id, var ids, var deleted) -> {
-                    Collection collection = collections.get(id);
+                    Collection collection = lease(id);
                     if (!collection.hasApplied(lsn)) collection.setTombstones(lsn, ids, deleted);
                     yield new RowsMarked();
                 }
@@ -194,12 +199,12 @@ public final class CollectionUpdates {
                 case VectorOperation.CopyRows copy -> copyRows(lsn, copy);
                 case VectorOperation.CopyBlobs copy -> copyBlobs(lsn, copy);
                 case VectorOperation.AttachVectors(var id, var batch, var stored) -> {
-                    Collection collection = collections.get(id);
+                    Collection collection = lease(id);
                     if (!collection.hasApplied(lsn)) collection.attach(lsn, batch, stored);
                     yield new RowsChanged(batch.ids().size());
                 }
                 case VectorOperation.DeleteMatching(var id, var ids, var where) -> {
-                    Collection collection = collections.get(id);
+                    Collection collection = lease(id);
                     yield new RowsChanged(
                             collection.hasApplied(lsn)
                                     ? 0
@@ -241,12 +246,25 @@ public final class CollectionUpdates {
                 throw unavailable;
             }
             return new Rejected(rejected.error());
+        } finally {
+            for (CollectionLease lease : leases) {
+                lease.markChanged(lsn);
+                lease.close();
+            }
+            leases.clear();
         }
+    }
+
+    /** Returns a collection that stays open until the current entry is applied. */
+    private Collection lease(CollectionId id) {
+        CollectionLease lease = collections.leaseForEntry(id);
+        leases.add(lease);
+        return lease.collection();
     }
 
     private Result write(Lsn lsn, CollectionId id, RowBatch batch, long clock) {
         CollectionRecord record = record(id);
-        Collection collection = collections.get(id);
+        Collection collection = lease(id);
         if (collection.hasApplied(lsn)) return new RowsWritten(Ids.NONE);
         int dimension = record.dimensionAt(lsn);
         int batchDimension = batch.vectors().dimension();
@@ -264,7 +282,7 @@ public final class CollectionUpdates {
 
     private Result changeRows(Lsn lsn, CollectionId id, RowChange change, long clock) {
         CollectionRecord record = record(id);
-        Collection collection = collections.get(id);
+        Collection collection = lease(id);
         if (collection.hasApplied(lsn)) return new RowsChanged(0);
         RowChangeRules.checkDimension(change, record.dimensionAt(lsn));
         long changed = collection.change(lsn, change, clock);
@@ -275,7 +293,7 @@ public final class CollectionUpdates {
     }
 
     private Result compact(Lsn lsn, CollectionId id) {
-        Collection collection = collections.get(id);
+        Collection collection = lease(id);
         if (collection.hasApplied(lsn)) return new RowsCompacted(0);
         // A list of changed keys can start during the compaction, so the view is always retained.
         try (ReadView before = collection.view()) {
@@ -304,7 +322,7 @@ public final class CollectionUpdates {
     }
 
     private Result purgeVectors(Lsn lsn, VectorOperation.PurgeVectors purge) {
-        Collection collection = collections.get(purge.id());
+        Collection collection = lease(purge.id());
         if (!collection.hasApplied(lsn)) collection.purge(lsn, purge.ids(), purge.removed());
         return new RowsChanged(purge.ids().size());
     }
@@ -339,7 +357,7 @@ public final class CollectionUpdates {
 
     private Result copyRows(Lsn lsn, VectorOperation.CopyRows copy) {
         CollectionRecord record = record(copy.id());
-        Collection collection = collections.get(copy.id());
+        Collection collection = lease(copy.id());
         CopiedRows rows = copy.rows();
         if (collection.hasApplied(lsn)) return new RowsChanged(0);
         int dimension = record.dimensionAt(lsn);
@@ -414,10 +432,10 @@ public final class CollectionUpdates {
             // A collection's data must be in entries after its creation, so the companion counts
             // as created by the previous entry.
             CollectionRecord owner = record(id).withBlobsAfter(new Lsn(lsn.value() - 1));
-            collections.open(Objects.requireNonNull(owner.blobCompanion()), Lsn.NONE);
+            collections.create(Objects.requireNonNull(owner.blobCompanion()));
             catalog = catalog.with(owner);
         }
-        return collections.get(BlobCompanion.idFor(id));
+        return lease(BlobCompanion.idFor(id));
     }
 
     private Result writeBlob(Lsn lsn, CollectionId id, String key, ByteBuffer content) {
@@ -428,7 +446,7 @@ public final class CollectionUpdates {
 
     private Result deleteBlob(Lsn lsn, CollectionId id, String key) {
         if (record(id).blobCompanion() == null) return new RowsChanged(0);
-        Collection companion = collections.get(BlobCompanion.idFor(id));
+        Collection companion = lease(BlobCompanion.idFor(id));
         boolean deleted = !companion.hasApplied(lsn) && BlobWriter.delete(companion, lsn, key);
         return new RowsChanged(deleted ? 1 : 0);
     }
@@ -436,11 +454,10 @@ public final class CollectionUpdates {
     private Result changeSavedObject(Lsn lsn, SavedObjectChange change) {
         if (catalog.savedObjects() == null) {
             CatalogImage created = catalog.withSavedObjectsAfter(new Lsn(lsn.value() - 1));
-            collections.open(Objects.requireNonNull(created.savedObjects()), Lsn.NONE);
+            collections.create(Objects.requireNonNull(created.savedObjects()));
             catalog = created;
         }
-        boolean applied =
-                SavedObjectWriter.apply(collections.get(SavedObjectChange.COLLECTION), lsn, change);
+        boolean applied = SavedObjectWriter.apply(lease(SavedObjectChange.COLLECTION), lsn, change);
         return new RowsChanged(applied ? 1 : 0);
     }
 
@@ -528,7 +545,7 @@ public final class CollectionUpdates {
     }
 
     private void add(CollectionRecord record) {
-        collections.open(record, Lsn.NONE);
+        collections.create(record);
         catalog = catalog.with(record);
     }
 
@@ -581,7 +598,13 @@ public final class CollectionUpdates {
             if (mode != null
                     && mode.approximate()
                     && !index.evenIfEmpty()
-                    && collections.get(update.id()).counts().rows() == 0) {
+                    && collections
+                                    .peek(
+                                            update.id(),
+                                            Collection::counts,
+                                            (status, _) -> status.counts())
+                                    .rows()
+                            == 0) {
                 throw new LynseException(
                         new LynseError.EmptyCollection(record.info().name().collection()));
             }

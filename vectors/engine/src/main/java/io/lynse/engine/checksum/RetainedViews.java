@@ -17,15 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One view of every collection, all at the same LSN, from which a replica checksum is computed. */
+/**
+ * One view of every open collection and the checksum of every closed one, all at the same LSN, from
+ * which a replica checksum is computed.
+ */
 public final class RetainedViews implements Dataset.ChecksumView {
 
     private static final Logger log = LoggerFactory.getLogger(RetainedViews.class);
 
     private final Map<Collection, ReadView> views = new LinkedHashMap<>();
+    private final Map<CollectionId, RowChecksum> closed = new HashMap<>();
     private final RowChecksums sums;
 
     private RetainedViews(RowChecksums sums) {
@@ -38,8 +43,8 @@ public final class RetainedViews implements Dataset.ChecksumView {
         var retained = new RetainedViews(sums);
         try {
             for (StoredCollection stored : catalog.storedCollections()) {
-                Collection collection = collections.getForRead(stored.id());
-                retained.views.put(collection, collection.view());
+                collections.peek(
+                        stored.id(), retained::add, (_, sum) -> retained.add(stored.id(), sum));
             }
             return retained;
         } catch (LynseException unavailable) {
@@ -48,9 +53,19 @@ public final class RetainedViews implements Dataset.ChecksumView {
         }
     }
 
+    private RetainedViews add(Collection open) {
+        views.put(open, open.view());
+        return this;
+    }
+
+    private RetainedViews add(CollectionId id, RowChecksum sum) {
+        closed.put(id, sum);
+        return this;
+    }
+
     @Override
     public @Nullable StateChecksum compute() {
-        var byCollection = new LinkedHashMap<CollectionId, RowChecksum>();
+        var byCollection = new HashMap<>(closed);
         for (var each : views.entrySet()) {
             RowChecksum sum = checksum(each.getKey(), each.getValue());
             if (sum == null) return null;

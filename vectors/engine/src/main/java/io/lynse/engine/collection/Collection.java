@@ -11,6 +11,7 @@ import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexStats;
+import io.lynse.engine.vector.hnsw.merge.GraphPlan;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseException;
@@ -28,7 +29,6 @@ import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;
 import io.lynse.model.row.RowBatch;
 import io.lynse.storage.dataset.CollectionUnavailableException;
-import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.Erasure;
 import io.lynse.storage.dataset.ScrubRateLimiter;
 
@@ -67,6 +67,9 @@ public final class Collection implements AutoCloseable {
     public static final Duration GRAPH_WAIT_MAX = Duration.ofSeconds(10);
 
     private static final Duration GRAPH_POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The number of rows from which a collection can have a graph. */
+    private static final int LARGE_ROWS_MIN = GraphPlan.GRAPH_ROWS_MIN;
 
     private final CollectionState state;
     private final CollectionFiles files;
@@ -127,6 +130,33 @@ public final class Collection implements AutoCloseable {
             GraphRequest requestedIndex,
             IndexScheduler indexScheduler,
             long verifyOnOpenBytes) {
+        return open(
+                path,
+                id,
+                dimension,
+                elementType,
+                createdLsn,
+                flushedLsn,
+                flushScheduler,
+                requestedIndex,
+                indexScheduler,
+                verifyOnOpenBytes,
+                new PinnedCommits());
+    }
+
+    /** Opens a collection whose older commits may still be pinned. */
+    static Collection open(
+            Path path,
+            CollectionId id,
+            int dimension,
+            ElementType elementType,
+            Lsn createdLsn,
+            Lsn flushedLsn,
+            FlushScheduler flushScheduler,
+            GraphRequest requestedIndex,
+            IndexScheduler indexScheduler,
+            long verifyOnOpenBytes,
+            PinnedCommits pins) {
         CollectionFiles files = null;
         DirectoryReader reader = null;
         var opened = new AtomicReference<@Nullable Collection>();
@@ -139,7 +169,8 @@ public final class Collection implements AutoCloseable {
                             path,
                             elementType,
                             indexScheduler,
-                            indexScheduler.mergeListener(() -> onMergeFinished(opened)));
+                            indexScheduler.mergeListener(() -> onMergeFinished(opened)),
+                            pins);
             Lsn applied =
                     Collections.max(
                             List.of(files.initialCommit().flushedLsn(), createdLsn, flushedLsn));
@@ -269,7 +300,7 @@ public final class Collection implements AutoCloseable {
     /**
      * Permanently rolls a closed collection back to an earlier commit.
      *
-     * @param generation the generation of a {@link CommitPin}
+     * @param generation the generation of a pinned commit
      * @param logEnd the last committed entry in the log. If the requested commit is missing and the
      *     latest commit is ahead of this entry, the collection becomes unavailable, because it
      *     would skip the next writes.
@@ -647,8 +678,56 @@ public final class Collection implements AutoCloseable {
      * Protects the files of the last commit from deletion by later commits and merges. Returns null
      * if there is no commit or the collection has failed.
      */
-    public @Nullable CommitPin pinCommit() {
+    @Nullable LastCommit pinCommit() {
         return commits.pin();
+    }
+
+    void onUnpinned(long generation) {
+        state.run(() -> files.onUnpinned(generation));
+    }
+
+    long commitGeneration() {
+        return files.generation();
+    }
+
+    /** Returns whether closing would lose no entry and no finished merge. */
+    boolean isCommitted() {
+        return commits.isCommitted();
+    }
+
+    /**
+     * Returns a retained view if the last commit has this generation and all rows, or else null.
+     */
+    @Nullable ReadView viewOfCommit(long generation) {
+        return commits.viewOf(generation);
+    }
+
+    int dimension() {
+        return state.latest().dimension();
+    }
+
+    /** Returns whether the collection would be slow to reopen. */
+    boolean isLarge() {
+        return state.latest().counts().rows() >= LARGE_ROWS_MIN;
+    }
+
+    /**
+     * Returns whether a merge, an index or the verification is unfinished, or an index has a
+     * problem.
+     */
+    boolean isIndexing() {
+        try (ReadView view = view()) {
+            return isVerifying() || hasPendingIndexWork() || !status(view).isSettled();
+        } catch (IOException | RuntimeException | InternalError unavailable) {
+            return false; // The next read or summary reports the failure.
+        }
+    }
+
+    /** Returns the status for one of this collection's views. */
+    public CollectionStatus status(ReadView view) {
+        boolean lacksFieldIndexes = storedIndexes().lacksDeclared();
+        return new CollectionStatus(
+                view.counts(), indexState(), indexProgress(view), lacksFieldIndexes);
     }
 
     /**

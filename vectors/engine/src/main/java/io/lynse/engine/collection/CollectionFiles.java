@@ -15,29 +15,22 @@ import io.lynse.files.Shortage;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.row.ElementType;
-import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
 
-import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexCommit;
 import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
-import org.apache.lucene.index.KeepOnlyLastCommitDeletionPolicy;
 import org.apache.lucene.index.SegmentInfos;
-import org.apache.lucene.index.SnapshotDeletionPolicy;
 import org.apache.lucene.index.StandardDirectoryReader;
 import org.apache.lucene.store.AlreadyClosedException;
 import org.apache.lucene.store.Directory;
-import org.apache.lucene.store.IOContext;
-import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.MMapDirectory;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +49,7 @@ final class CollectionFiles implements AutoCloseable {
     private final Path path;
     private final Directory directory;
     private final IndexWriter writer;
-    private final SnapshotDeletionPolicy commits;
+    private final PinnedCommits.DeletionPolicy commits;
     private final GraphMerges merges;
     private final DerivedIndexes indexes;
     private final StoredIndexes postings;
@@ -67,7 +60,7 @@ final class CollectionFiles implements AutoCloseable {
             Path path,
             Directory directory,
             IndexWriter writer,
-            SnapshotDeletionPolicy commits,
+            PinnedCommits.DeletionPolicy commits,
             GraphMerges merges,
             DerivedIndexes indexes,
             StoredIndexes postings,
@@ -94,11 +87,12 @@ final class CollectionFiles implements AutoCloseable {
             Path path,
             ElementType elements,
             IndexScheduler scheduler,
-            GraphMerges.Listener mergeListener)
+            GraphMerges.Listener mergeListener,
+            PinnedCommits pins)
             throws IOException {
         GraphBuilds builds = scheduler.builds();
         // Lucene syncs the directory's contents, but not its entry in the parent.
-        AtomicFile.makeDirectory(path);
+        if (!hasCommit(path)) AtomicFile.makeDirectory(path);
         var mapped = new LargeWriteDirectory(path);
         var sidecars = new SidecarDirectory(mapped, scheduler.indexFiles().hasSpaceFor());
         var indexes = new DerivedIndexes(sidecars, sidecars::deleteOrphans);
@@ -111,7 +105,7 @@ final class CollectionFiles implements AutoCloseable {
             boolean exists = DirectoryReader.indexExists(directory);
             var buildCounter = new GraphBuildCounter();
             var merges = new GraphMerges(indexes, builds, buildCounter, mergeListener);
-            var commits = new SnapshotDeletionPolicy(new KeepOnlyLastCommitDeletionPolicy());
+            var commits = pins.new DeletionPolicy();
             var writer =
                     new IndexWriter(
                             directory,
@@ -248,38 +242,18 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /** Protects the files of the last commit from deletion. A commit must exist. */
-    IndexCommit pin() throws IOException {
-        return commits.snapshot();
+    IndexCommit pin() {
+        return commits.pinLast();
     }
 
-    /**
-     * Lists the files of a pinned commit with their footer checksums. Also works after {@link
-     * #close}.
-     *
-     * @param prefix the prefix for the file names
-     */
-    List<CheckpointFile> list(IndexCommit commit, String prefix) throws IOException {
-        var all = new ArrayList<CheckpointFile>();
-        try (Directory pinned = new MMapDirectory(path)) {
-            for (String name : commit.getFileNames()) {
-                try (IndexInput file = pinned.openInput(name, IOContext.READONCE)) {
-                    long checksum = CodecUtil.retrieveChecksum(file);
-                    all.add(
-                            new CheckpointFile(
-                                    prefix + name,
-                                    file.length(),
-                                    file.length() - Long.BYTES,
-                                    (int) checksum));
-                }
-            }
-        }
-        return all;
+    /** Returns the generation of the last commit, or 0 if there is none. */
+    long generation() {
+        return commits.generation();
     }
 
-    /** Allows the files of a pinned commit to be deleted. */
-    void unpin(IndexCommit commit) throws IOException {
-        commits.release(commit);
-        writer.deleteUnusedFiles();
+    /** Deletes the files of a commit that has lost a pin, unless they are still needed. */
+    void onUnpinned(long generation) throws IOException {
+        if (generation != generation()) writer.deleteUnusedFiles();
     }
 
     /** Closes the index without committing. */
@@ -345,7 +319,7 @@ final class CollectionFiles implements AutoCloseable {
             CollectionCodec codec,
             GraphMerges merges,
             DerivedIndexes indexes,
-            SnapshotDeletionPolicy commits) {
+            PinnedCommits.DeletionPolicy commits) {
         var config = new IndexWriterConfig();
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);

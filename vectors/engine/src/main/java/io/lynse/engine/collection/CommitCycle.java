@@ -2,9 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.view.ReadView;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.storage.dataset.CommitPin;
 
-import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -48,20 +46,30 @@ final class CommitCycle {
     }
 
     /** See {@link Collection#pinCommit}. */
-    @Nullable CommitPin pin() {
-        var pinned = new AtomicReference<@Nullable CommitPin>();
+    @Nullable LastCommit pin() {
+        var pinned = new AtomicReference<@Nullable LastCommit>();
+        state.run(() -> pinned.set(commits.pin()));
+        return pinned.get();
+    }
+
+    /** See {@link Collection#isCommitted}. */
+    boolean isCommitted() {
+        return state.withLock(
+                () ->
+                        state.isOpen()
+                                && commits.hasAllRows(state.applied())
+                                && !commits.hasReplacedSegments());
+    }
+
+    /** See {@link Collection#viewOfCommit}. */
+    @Nullable ReadView viewOf(long generation) {
+        var view = new AtomicReference<@Nullable ReadView>();
         state.run(
                 () -> {
-                    IndexCommit last = commits.pin();
-                    if (last != null) {
-                        pinned.set(
-                                new CommitPin(
-                                        last.getGeneration(),
-                                        prefix -> files.list(last, prefix),
-                                        () -> state.run(() -> files.unpin(last))));
-                    }
+                    if (commits.hasAllRows(state.applied()) && files.generation() == generation)
+                        view.set(state.view());
                 });
-        return pinned.get();
+        return view.get();
     }
 
     /** See {@link Collection#flushedUpTo}. */

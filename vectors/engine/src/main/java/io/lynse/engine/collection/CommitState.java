@@ -21,6 +21,8 @@ final class CommitState {
 
     private final CollectionFiles files;
     private boolean hasCommit;
+    private Lsn
+            recorded; // The LSN in the last commit. The files can be complete up to a later one.
     private Lsn committed;
     private Lsn covered;
     private @Nullable Lsn prepared;
@@ -33,6 +35,7 @@ final class CommitState {
     CommitState(CollectionFiles files, Lsn applied) {
         this.files = files;
         this.hasCommit = files.initialCommit() != CommitData.NONE;
+        this.recorded = files.initialCommit().flushedLsn();
         this.committed = applied;
         this.covered = applied;
     }
@@ -87,18 +90,29 @@ final class CommitState {
         if (prepared == null) return;
         files.finishCommit();
         committed = prepared;
+        recorded = prepared;
         prepared = null;
         hasCommit = true;
     }
 
     /** Protects the files of the last commit from deletion. Returns null if there is no commit. */
-    @Nullable IndexCommit pin() throws IOException {
-        return hasCommit ? files.pin() : null;
+    @Nullable LastCommit pin() throws IOException {
+        if (!hasCommit) return null;
+        IndexCommit last = files.pin();
+        return new LastCommit(last.getGeneration(), recorded, List.copyOf(last.getFileNames()));
+    }
+
+    /** Returns whether the last commit has every applied entry, and no erasure is unfinished. */
+    boolean hasAllRows(Lsn applied) {
+        return hasCommit
+                && prepared == null
+                && files.eraser().phase() == Erasure.Phase.DONE
+                && applied.compareTo(committed) <= 0;
     }
 
     /** Returns the LSN of the last commit, or {@link Lsn#NONE} if there is none. */
     Lsn committedLsn() {
-        return hasCommit ? committed : Lsn.NONE;
+        return recorded;
     }
 
     /**

@@ -334,6 +334,7 @@ final class FlushCycle implements MemtableBudget.Holder {
     /** Waits for a state change. Requires the lock, and releases it while waiting. */
     private void await() {
         scheduler.observer().onWait();
-        changed.awaitUninterruptibly();
+        // The callers loop. The observer may pause the flush after this wait has begun.
+        FlushScheduler.awaitBriefly(changed);
     }
 }

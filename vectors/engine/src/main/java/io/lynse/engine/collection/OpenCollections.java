@@ -3,23 +3,23 @@ package io.lynse.engine.collection;
 import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
-import io.lynse.engine.derived.files.IndexDeclarations;
-import io.lynse.engine.flush.FlushScheduler;
-import io.lynse.engine.vector.hnsw.GraphRequest;
-import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
+import io.lynse.engine.collection.CollectionSlot.Closed;
+import io.lynse.engine.collection.CollectionSlot.Open;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.Shortage;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
+import io.lynse.model.request.Deadline;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.Erasure;
+import io.lynse.storage.dataset.RowChecksum;
+import io.lynse.storage.dataset.ScrubRateLimiter;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;
-import io.lynse.storage.resource.TaskGroup;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,148 +29,275 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The collections of this node, by id. Each has a directory named after its id, so client input
- * never becomes a path. A collection that cannot be opened is recorded with its error and does not
- * affect the others. Collections are added and removed on the apply thread, and any thread may look
- * them up.
+ * The collections of one replica, by id. Each is open, closed or failed ({@link CollectionSlot}).
+ * Collections are added and removed on the apply thread, and any thread may use them.
+ *
+ * <p>Access to rows needs a {@link CollectionLease}, which opens a closed collection. Everything
+ * else uses the {@link CollectionSummary} of a closed collection.
  */
 public final class OpenCollections implements DatasetFiles, AutoCloseable {
-
     private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
-    private static final Duration VERIFICATION_RETRY = Duration.ofMinutes(1);
 
-    private record FailedCollection(CollectionUnavailableException cause, Lsn flushedLsn) {}
+    /** A replay opens each uncommitted collection. This many take about a second. */
+    private static final int SLOW_REPLAY_COLLECTIONS = 100;
+
+    /** A full disk discards a request for a checkpoint. */
+    private static final Duration COMMIT_RETRY = Duration.ofSeconds(30);
 
     private record Dropped(Lsn created, Lsn lsn, Path directory) {}
 
     private final Path root;
-    private final FlushScheduler flushScheduler;
-    private final IndexScheduler indexScheduler;
-    private final IndexDeclarations declarations;
-    private final Consumer<CollectionId> onAssignment = this::declareAgain;
-    private final Map<CollectionId, CollectionRecord> declaringRecords = new ConcurrentHashMap<>();
-    private final long verifyOnOpenBytes;
-    private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
-    private final Map<CollectionId, FailedCollection> failed = new ConcurrentHashMap<>();
-    // Reopened collections that have not replayed the log yet.
-    private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>();
+    private final CollectionEnvironment environment;
+    private final SummaryFile summaryFile;
+    private final ReopenQueue reopenQueue;
+    private final SlotEvents events = new SlotEvents();
+    private final Consumer<CollectionId> onAssignment = this::onAssignment;
+    private final Map<CollectionId, CollectionSlot> slots = new ConcurrentHashMap<>();
+
+    /** The open and the failed collections. Probes and checkpoints visit no others. */
+    private final Set<CollectionSlot> active = ConcurrentHashMap.newKeySet();
+
+    private final Set<CollectionSlot> unsaved = ConcurrentHashMap.newKeySet();
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
+    private volatile Deadline nextCommitRequest = Deadline.after(Duration.ZERO);
+    private final LongAdder openings = new LongAdder();
     private volatile Lsn erasureLsn = Lsn.NONE;
+    private volatile boolean started;
     private volatile boolean closed;
 
-    public OpenCollections(
-            Path root,
-            FlushScheduler flushScheduler,
-            IndexScheduler indexScheduler,
-            IndexDeclarations declarations,
-            long verifyOnOpenBytes) {
-        this.declarations = declarations;
-        this.root = root;
-        this.verifyOnOpenBytes = verifyOnOpenBytes;
-        this.flushScheduler = flushScheduler;
-        this.indexScheduler = indexScheduler;
-        declarations.addListener(onAssignment);
+    public OpenCollections(CollectionEnvironment environment) {
+        this.environment = environment;
+        root = environment.root();
+        summaryFile = new SummaryFile(root);
+        reopenQueue = new ReopenQueue(environment.limit());
+        environment.declarations().addListener(onAssignment);
     }
 
     public Path directory(CollectionId id) {
-        return root.resolve(id.toString());
+        return environment.directory(id);
     }
 
     /**
-     * @param flushedLsn the LSN up to which the files contain all entries. If it is {@link
-     *     Lsn#NONE}, the files need not exist.
+     * Adds the collections of the catalog on disk, and opens those without a valid summary.
+     *
+     * @param flushed the LSNs up to which the files contain all entries. The files of a collection
+     *     without one need not exist.
      */
-    public void open(CollectionRecord record, Lsn flushedLsn) {
-        CollectionId id = record.info().id();
-        try {
-            add(
-                    record,
-                    Collection.open(
-                            directory(id),
-                            id,
-                            record.info().dimension(),
-                            record.info().elementType(),
-                            record.created(),
-                            flushedLsn,
-                            flushScheduler,
-                            graphsOf(record),
-                            indexScheduler,
-                            verifyOnOpenBytes));
-        } catch (CollectionUnavailableException cause) {
-            markUnavailable(id, flushedLsn, cause);
+    public void load(CatalogImage catalog, Map<CollectionId, Lsn> flushed) {
+        var records = catalog.storedRecords();
+        boolean usesSummaries = environment.limit().usesSummaries(records.size());
+        deleteOrphans(catalog);
+        if (!usesSummaries) delete(root.resolve(SummaryFile.NAME));
+        Map<CollectionId, CollectionSummary> saved = usesSummaries ? summaryFile.read() : Map.of();
+        for (CollectionRecord record : records) {
+            CollectionId id = record.info().id();
+            CollectionSlot slot = add(record, flushed.getOrDefault(id, Lsn.NONE));
+            if (saved.get(id) instanceof CollectionSummary summary && slot.adopt(summary)) continue;
+            makeRoom();
+            slot.open();
+        }
+        saveSummaries();
+    }
+
+    /** Starts the background work, after log replay. */
+    public void start() {
+        started = true;
+        allOpen().forEach(environment::startBackgroundWork);
+        reopenQueue.start();
+    }
+
+    /** Adds an empty collection. */
+    public void create(CollectionRecord record) {
+        makeRoom();
+        CollectionSlot slot = add(record, Lsn.NONE);
+        slot.touch();
+        slot.open();
+    }
+
+    private CollectionSlot add(CollectionRecord record, Lsn flushedLsn) {
+        var slot = new CollectionSlot(events, environment, record, flushedLsn);
+        slots.put(slot.id(), slot);
+        return slot;
+    }
+
+    /** No checkpoint runs during a start, so waiting for one would be useless. */
+    private void makeRoom() {
+        if (started) environment.limit().awaitRoom();
+        else environment.limit().evict();
+    }
+
+    private CollectionSlot slot(CollectionId id) {
+        CollectionSlot slot = slots.get(id);
+        if (slot == null) throw events.absenceOf(id);
+        return slot;
+    }
+
+    private CollectionSlot slotForRequest(CollectionId id) {
+        CollectionSlot slot = slot(id);
+        if (slot.state() instanceof Closed) makeRoom();
+        slot.touch();
+        return slot;
+    }
+
+    /**
+     * Leases a collection for reading. The collection has every acknowledged write.
+     *
+     * @throws LynseException NotFound, or Unavailable with the reason
+     */
+    public CollectionLease lease(CollectionId id) {
+        CollectionSlot slot = slotForRequest(id);
+        CollectionLease lease = slot.leaseIfOpen();
+        if (lease == null) lease = slot.lease();
+        if (!slot.awaitsReplay()) return lease;
+        lease.close();
+        throw slot.unavailable();
+    }
+
+    /**
+     * Leases a collection on the apply thread.
+     *
+     * @throws LynseException NotFound, or Unavailable with a {@link CollectionUnavailableException}
+     *     as its cause
+     */
+    public CollectionLease leaseForEntry(CollectionId id) {
+        CollectionSlot slot = slotForRequest(id);
+        CollectionLease lease = slot.leaseIfOpen();
+        return lease != null ? lease : slot.leaseForEntry();
+    }
+
+    @Override
+    public void prepareWrite(CollectionId id) {
+        if (slots.get(id) instanceof CollectionSlot slot && slot.state() instanceof Closed) {
+            makeRoom();
+            slot.touch();
+            if (!slot.openIfClosed()) throw slot.unavailable();
         }
     }
 
+    /** See {@link Collection#awaitGraphs}. */
+    public void awaitGraphs(CollectionId id, Deadline deadline) {
+        if (slot(id).state() instanceof Open(Collection collection))
+            collection.awaitGraphs(deadline);
+    }
+
     /**
-     * Declares the indexes first, so that the collection is never reported as ready without them.
+     * Reads an open collection, or the status and checksum of a closed one. This neither opens the
+     * collection nor counts as a use. Throws the same errors as {@link #lease}.
      */
-    private synchronized void add(CollectionRecord record, Collection collection) {
-        collection.storedIndexes().declare(declarations.keys(record));
-        collection.omit(record.removedVectors());
-        declaringRecords.put(record.info().id(), record);
-        open.put(record.info().id(), collection);
+    public <T> T peek(
+            CollectionId id,
+            Function<Collection, T> ifOpen,
+            BiFunction<CollectionStatus, RowChecksum, T> ifClosed) {
+        CollectionSlot slot = slot(id);
+        while (true) {
+            CollectionSlot.State state = slot.state();
+            if (state instanceof Closed(var summary))
+                return ifClosed.apply(summary.status(), summary.checksum());
+            try (CollectionLease lease = slot.leaseIfOpen()) {
+                if (!(state instanceof Open) || slot.awaitsReplay()) throw slot.unavailable();
+                if (lease != null) return ifOpen.apply(lease.collection());
+            }
+        }
+    }
+
+    /** Returns whether a collection is closed and its files contain an entry. */
+    public boolean isClosedAfter(CollectionId id, Lsn lsn) {
+        return slots.get(id) instanceof CollectionSlot slot
+                && slot.state() instanceof Closed
+                && lsn.compareTo(slot.appliedLsn()) <= 0;
+    }
+
+    /** Returns the last entry that may have changed the rows. Closing does not affect it. */
+    public Lsn changedLsn(CollectionId id) {
+        return slot(id).changedLsn();
+    }
+
+    /** Returns the ids of the open and the failed collections. */
+    public List<CollectionId> activeIds() {
+        return active.stream().map(CollectionSlot::id).toList();
+    }
+
+    /** Returns how often a collection has been opened or created. */
+    public long openings() {
+        return openings.sum();
+    }
+
+    /** Returns the open collections without leases, so a committed one may close at any time. */
+    public List<Collection> allOpen() {
+        var open = new ArrayList<Collection>();
+        for (CollectionSlot slot : active) {
+            if (slot.state() instanceof Open(Collection collection)) open.add(collection);
+        }
+        return open;
     }
 
     /** Applies a change of the collection's index declarations. */
-    public synchronized void declareIndexes(CollectionRecord record) {
-        declaringRecords.put(record.info().id(), record);
-        declareAgain(record.info().id());
+    public void declareIndexes(CollectionRecord record) {
+        update(record, collection -> environment.declareIndexes(collection, record));
+    }
+
+    /** Requests the index that the collection's catalog record specifies. */
+    public void requestIndex(CollectionRecord record) {
+        update(
+                record,
+                collection -> collection.requestIndex(CollectionEnvironment.graphsOf(record)));
     }
 
     /** Releases the indexes of removed vectors, or their files once the rows are purged. */
     public void onVectorsRemoved(CollectionRecord record) {
         if (RemovedVectors.unpurged(record.properties()).isEmpty())
-            indexScheduler.requestCheckpoint();
+            environment.indexing().requestCheckpoint();
         declareIndexes(record);
         requestIndex(record);
-        Collection found = open.get(record.info().id());
-        if (found != null) found.omit(record.removedVectors());
+        update(record, collection -> collection.omit(record.removedVectors()));
     }
 
-    private synchronized void declareAgain(CollectionId id) {
-        Collection found = open.get(id);
-        CollectionRecord record = declaringRecords.get(id);
-        if (found != null && record != null)
-            found.storedIndexes().declare(declarations.keys(record));
+    private void update(CollectionRecord record, Consumer<Collection> change) {
+        slotForRequest(record.info().id()).update(record, change);
+    }
+
+    private void onAssignment(CollectionId id) {
+        if (slots.get(id) instanceof CollectionSlot slot) slot.onAssignment();
     }
 
     @Override
     public void markUnavailable(
             CollectionId id, Lsn flushedLsn, CollectionUnavailableException failure) {
-        // Record this first, so that a concurrent lookup does not report NotFound.
-        failed.put(id, new FailedCollection(failure, flushedLsn));
-        Collection previous = open.remove(id);
-        if (previous != null) previous.close();
-        log.atError()
-                .addKeyValue("collection", id)
-                .addKeyValue("path", directory(id))
-                .setCause(failure)
-                .log("collection unavailable");
+        slot(id).fail(flushedLsn, failure);
+    }
+
+    public boolean anyFailed() {
+        return active.stream().anyMatch(slot -> slot.failure() != null);
     }
 
     /** Returns whether any collection is unavailable because of a {@link Shortage}. */
     public boolean anyFailedOnShortage() {
-        return open.values().stream().anyMatch(found -> Shortage.anyIsCauseOf(found.failure()))
-                || failed.values().stream().anyMatch(found -> Shortage.anyIsCauseOf(found.cause));
+        return active.stream().anyMatch(slot -> Shortage.anyIsCauseOf(slot.failure()));
     }
 
     /**
      * Reopens the collections that failed because of a {@link Shortage}, as a restart would. The
-     * caller must then replay the entries that their files lack.
+     * caller must then replay the entries that their files lack, and call {@link #finishReplay}.
      *
      * @param applied the last applied entry
      * @return the LSN up to which all reopened collections are complete
@@ -178,82 +305,23 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public Lsn reopenAfterShortage(CatalogImage catalog, Lsn applied) {
         Lsn lowest = applied;
         for (CollectionRecord record : catalog.storedRecords()) {
-            CollectionId id = record.info().id();
-            Collection previous = open.get(id);
-            FailedCollection unavailable = failed.get(id);
-            if (!Shortage.anyIsCauseOf(
-                    previous != null
-                            ? previous.failure()
-                            : unavailable != null ? unavailable.cause : null)) {
-                continue;
-            }
-            Lsn flushedLsn = flushedLsn(id, applied);
-            if (previous != null) previous.close();
-            awaitingReplay.put(id, flushedLsn);
-            open(record, flushedLsn);
-            if (open.containsKey(id)) failed.remove(id);
-            lowest =
-                    Collections.min(
-                            List.of(
-                                    lowest,
-                                    new StoredCollection(id, record.created())
-                                            .covered(appliedLsn(id))));
+            CollectionSlot slot = slot(record.info().id());
+            if (!Shortage.anyIsCauseOf(slot.failure())) continue;
+            slot.reopenForReplay(record);
+            Lsn complete =
+                    new StoredCollection(slot.id(), record.created()).covered(slot.appliedLsn());
+            lowest = Collections.min(List.of(lowest, complete));
             log.atInfo()
-                    .addKeyValue("collection", id)
-                    .addKeyValue("folded_lsn", flushedLsn)
+                    .addKeyValue("collection", slot.id())
+                    .addKeyValue("folded_lsn", complete)
                     .log("reopened collection after a lack of disk space or file descriptors");
         }
         return lowest;
     }
 
-    /**
-     * Makes the reopened collections unavailable because log replay failed. Their state is
-     * incomplete, so it must not be read or committed.
-     */
-    public void onReplayFailed(Throwable cause) {
-        awaitingReplay.forEach(
-                (id, flushedLsn) -> {
-                    if (open.containsKey(id)) {
-                        markUnavailable(
-                                id,
-                                flushedLsn,
-                                new CollectionUnavailableException(
-                                        "its files end at LSN "
-                                                + flushedLsn
-                                                + " and the later log entries cannot be read: "
-                                                + cause.getMessage(),
-                                        cause));
-                    }
-                });
-        awaitingReplay.clear();
-    }
-
-    /** Makes the reopened collections readable after log replay has finished. */
-    public void onReplayFinished() {
-        awaitingReplay.clear();
-    }
-
-    /**
-     * Returns a collection for reading. It never returns one that lacks acknowledged writes.
-     *
-     * @throws LynseException the same errors as {@link #get}
-     */
-    public Collection getForRead(CollectionId id) {
-        Collection found = get(id); // Look it up first, because it may be reopened concurrently.
-        if (awaitingReplay.containsKey(id)) {
-            throw new LynseException(
-                    new LynseError.Unavailable(
-                            "collection " + id + " is being reopened", RETRY_AFTER));
-        }
-        return found;
-    }
-
-    /** Requests the index that the collection's catalog record specifies. */
-    public void requestIndex(CollectionRecord record) {
-        Collection found = open.get(record.info().id());
-        if (found != null) {
-            found.requestIndex(graphsOf(record));
-        }
+    /** Makes the reopened collections readable, or unavailable if the replay has failed. */
+    public void finishReplay(@Nullable Throwable failure) {
+        active.forEach(slot -> slot.finishReplay(failure));
     }
 
     /**
@@ -264,10 +332,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         CollectionId id = record.info().id();
         // Record this first, so that an erasure never overlooks the files.
         dropped.add(new Dropped(record.created(), lsn, directory(id)));
-        Collection previous = open.remove(id);
-        if (previous != null) previous.close();
-        failed.remove(id);
-        declaringRecords.remove(id);
+        if (slots.remove(id) instanceof CollectionSlot slot) slot.remove();
         CollectionRecord companion = record.blobCompanion();
         if (companion != null) drop(companion, lsn);
     }
@@ -298,18 +363,20 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             eraseIfAvailable(lsn, BlobCompanion.idFor(record.info().id()));
         }
         resumeErasure(lsn);
-        indexScheduler.requestCheckpoint();
+        environment.indexing().requestCheckpoint();
     }
 
     private void eraseIfAvailable(Lsn lsn, CollectionId id) {
-        Collection collection = open.get(id);
-        if (collection == null || collection.hasApplied(lsn)) return;
-        try {
+        if (!slots.containsKey(id) || isClosedAfter(id, lsn)) return;
+        try (CollectionLease lease = leaseForEntry(id)) {
+            Collection collection = lease.collection();
+            if (collection.hasApplied(lsn)) return;
             // The tombstones of a companion have the keys of deleted blobs.
             if (BlobCompanion.isCompanionId(id)) collection.compact(collection.applied());
             collection.erase(lsn);
-        } catch (CollectionUnavailableException alreadyReported) {
-            // The log keeps the entry, and the erasure stays incomplete.
+        } catch (CollectionUnavailableException | LynseException failure) {
+            // The log keeps the entry of a failed collection, and the erasure stays incomplete.
+            if (unavailableReason(id) == null) throw failure;
         }
     }
 
@@ -323,16 +390,25 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         Lsn upTo = erasureLsn;
         if (upTo.equals(Lsn.NONE)) return Erasure.NONE;
         var phases = EnumSet.of(Erasure.Phase.DONE);
-        for (Collection each : open.values()) phases.add(each.erasurePhase());
-        // These checks are last, because a collection can leave the map concurrently.
-        if (closed || !failed.isEmpty()) phases.add(Erasure.Phase.REWRITING);
+        // A collection with an unfinished erasure neither closes nor has a valid summary.
+        for (CollectionSlot slot : active) phases.add(slot.erasurePhase());
+        // These checks are last, because a collection can leave the set concurrently.
+        if (closed) phases.add(Erasure.Phase.REWRITING);
         if (hasDroppedDirectories()) phases.add(Erasure.Phase.RETAINED);
         return new Erasure(upTo, Collections.min(phases));
     }
 
     @Override
     public boolean hasReplacedFiles() {
-        return all().stream().anyMatch(Collection::hasReplacedSegments);
+        return allOpen().stream().anyMatch(Collection::hasReplacedSegments);
+    }
+
+    @Override
+    public boolean hasSlowReplay() {
+        return allOpen().stream()
+                        .filter(each -> each.failure() == null && !each.isCommitted())
+                        .count()
+                >= SLOW_REPLAY_COLLECTIONS;
     }
 
     @Override
@@ -344,7 +420,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      * Deletes the directories of collections that are not in the catalog on disk. A crash can leave
      * them behind after a drop or a create. The reserved collection belongs to another dataset.
      */
-    public void deleteOrphans(CatalogImage persisted) {
+    private void deleteOrphans(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
         Set<String> known =
                 persisted.storedRecords().stream()
@@ -354,46 +430,16 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             directories
                     .filter(directory -> !directory.equals(directory(StoredCollection.RESERVED_ID)))
                     .filter(directory -> !known.contains(directory.getFileName().toString()))
+                    .filter(directory -> !directory.endsWith(SummaryFile.NAME))
                     .forEach(OpenCollections::delete);
         } catch (IOException failure) {
             throw new StorageOpenException("cannot list " + root + ": " + failure, failure);
         }
     }
 
-    /**
-     * @throws LynseException NotFound, or Unavailable with the reason
-     */
-    public Collection get(CollectionId id) {
-        Collection found = open.get(id);
-        if (found != null) return found;
-        FailedCollection unavailable = failed.get(id);
-        if (unavailable == null && closed) {
-            throw new LynseException(
-                    new LynseError.Unavailable(
-                            "the node is stopping, or its data is being replaced", RETRY_AFTER));
-        }
-        if (unavailable == null) {
-            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
-        }
-        throw new LynseException(
-                new LynseError.Unavailable(reason(id, unavailable), RETRY_AFTER),
-                unavailable.cause);
-    }
-
-    /**
-     * Returns an open collection, even if it has failed. Returns null if it was never opened, was
-     * marked unavailable or was dropped.
-     */
-    @Nullable Collection find(CollectionId id) {
-        return open.get(id);
-    }
-
     @Override
     public @Nullable String unavailableReason(CollectionId id) {
-        Collection found = open.get(id);
-        if (found != null) return found.failure() == null ? null : found.failure().getMessage();
-        FailedCollection failure = failed.get(id);
-        return failure == null ? null : reason(id, failure);
+        return reasonIf(slots.get(id), _ -> true);
     }
 
     /**
@@ -401,11 +447,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      * only lacks disk space, file descriptors or memory.
      */
     public @Nullable String corruptionReason(CollectionId id) {
-        Collection found = open.get(id);
-        FailedCollection unavailable = failed.get(id);
-        CollectionUnavailableException cause =
-                found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
-        return Shortage.anyIsCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
+        return reasonIf(
+                slots.get(id), cause -> !Shortage.anyIsCauseOf(cause) && !isJvmError(cause));
     }
 
     /**
@@ -413,125 +456,128 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      * if there is none.
      */
     public @Nullable String restartRequiredReason() {
-        for (Collection each : open.values()) {
-            if (isJvmError(each.failure())) return unavailableReason(each.id());
+        for (CollectionSlot slot : active) {
+            if (reasonIf(slot, OpenCollections::isJvmError) instanceof String reason) return reason;
         }
-        return failed.entrySet().stream()
-                .filter(each -> isJvmError(each.getValue().cause))
-                .findFirst()
-                .map(each -> reason(each.getKey(), each.getValue()))
-                .orElse(null);
+        return null;
+    }
+
+    private static @Nullable String reasonIf(
+            @Nullable CollectionSlot slot, Predicate<CollectionUnavailableException> matches) {
+        return slot != null
+                        && slot.failure() instanceof CollectionUnavailableException cause
+                        && matches.test(cause)
+                ? slot.describe(cause)
+                : null;
     }
 
     /**
      * Returns whether the cause is a JVM error such as out of memory, which leaves the files
      * intact.
      */
-    private static boolean isJvmError(@Nullable CollectionUnavailableException cause) {
-        return cause != null && cause.getCause() instanceof Error;
+    private static boolean isJvmError(CollectionUnavailableException cause) {
+        return cause.getCause() instanceof Error;
     }
 
-    public List<Collection> all() {
-        return List.copyOf(open.values());
-    }
-
-    /** Returns the collections whose checksums are still being verified. */
+    /** Returns the collections whose checksums this process has yet to verify. */
     public List<CollectionId> verifying() {
-        return open.values().stream()
-                .filter(Collection::isVerifying)
-                .map(each -> BlobCompanion.ownerOf(each.id()))
+        return slots.values().stream()
+                .filter(CollectionSlot::isUnverified)
+                .map(slot -> BlobCompanion.ownerOf(slot.id()))
                 .distinct()
                 .toList();
     }
 
     /**
-     * Verifies the checksums of the large collections in the background, one at a time.
+     * Verifies all collections. Each closed one is opened and closed again, which counts as no use.
      *
-     * @param isReadLoadHigh slows the verification down while it returns true
+     * @return false if the scrub was cancelled or found corruption
      */
-    public void verify(TaskGroup tasks, BooleanSupplier isReadLoadHigh) {
-        for (Collection collection : open.values()) {
-            if (collection.isVerifying())
-                tasks.execute(() -> verify(collection, tasks, isReadLoadHigh));
+    public boolean scrub(ScrubRateLimiter rateLimiter) {
+        boolean intact = true;
+        var openFirst = new LinkedHashSet<>(active);
+        openFirst.addAll(slots.values());
+        for (CollectionSlot slot : openFirst) {
+            if (slot.state() instanceof CollectionSlot.Failed) continue;
+            boolean wasClosed = slot.state() instanceof Closed;
+            if (wasClosed && !rateLimiter.acquire(0)) return false;
+            // A rate in bytes does not limit the CPU time that opening small collections takes.
+            var pacer = new VerificationPacer(() -> wasClosed);
+            long lastUse = slot.candidate().lastUse();
+            try (CollectionLease lease = slot.lease()) {
+                if (lease.collection().scrub(rateLimiter)) slot.recomputeSummary();
+                else intact = false;
+            } catch (LynseException unavailable) {
+                intact &= slot.state() instanceof CollectionSlot.Absent;
+            }
+            if (wasClosed && slot.candidate().lastUse() == lastUse && !slot.isIndexing())
+                slot.tryClose();
+            pacer.acquire(0);
         }
-    }
-
-    private static void verify(
-            Collection collection, TaskGroup tasks, BooleanSupplier isReadLoadHigh) {
-        collection.verify(new VerificationPacer(isReadLoadHigh));
-        // A file could not be opened, for example at the limit of file descriptors.
-        if (collection.isVerifying() && collection.failure() == null)
-            tasks.schedule(() -> verify(collection, tasks, isReadLoadHigh), VERIFICATION_RETRY);
+        return intact;
     }
 
     @Override
     public Lsn flushedLsn(CollectionId id, Lsn applied) {
-        Collection found = open.get(id);
-        if (found != null) return found.flushedUpTo(applied);
-        FailedCollection failure = failed.get(id);
-        return failure == null ? Lsn.NONE : failure.flushedLsn;
+        return slots.get(id) instanceof CollectionSlot slot ? slot.flushedLsn(applied) : Lsn.NONE;
     }
 
     @Override
     public Lsn appliedLsn(CollectionId id) {
-        Collection found = open.get(id);
-        return found != null ? found.applied() : flushedLsn(id, Lsn.NONE);
+        return slots.get(id) instanceof CollectionSlot slot ? slot.appliedLsn() : Lsn.NONE;
     }
 
     @Override
     public Lsn committedLsn(CollectionId id) {
-        Collection found = open.get(id);
-        return found == null ? Lsn.NONE : found.committed();
+        return slots.get(id) instanceof CollectionSlot slot ? slot.committedLsn() : Lsn.NONE;
     }
 
     @Override
     public void prepareCommits(Lsn applied) {
-        for (Collection collection : all()) collection.prepareCommit(applied);
+        nextCommitRequest = Deadline.after(COMMIT_RETRY);
+        for (Collection collection : allOpen()) collection.prepareCommit(applied);
     }
 
     @Override
     public void finishCommits() {
-        for (Collection collection : all()) collection.finishCommit();
+        for (Collection collection : allOpen()) collection.finishCommit();
+        saveSummaries();
+        nextCommitRequest = Deadline.after(Duration.ZERO);
+    }
+
+    private void saveSummaries() {
+        if (!environment.limit().usesSummaries(slots.size())) return;
+        active.forEach(CollectionSlot::refreshSummary);
+        boolean rewrite = summaryFile.needsRewrite(slots.size());
+        for (CollectionSlot slot : active) rewrite |= slot.discardSummaryIfFailed();
+        var summaries = new HashMap<CollectionId, CollectionSummary>();
+        for (CollectionSlot slot : rewrite ? slots.values() : unsaved) {
+            unsaved.remove(slot);
+            if (slot.summary() instanceof CollectionSummary summary)
+                summaries.put(slot.id(), summary);
+        }
+        summaryFile.write(summaries, rewrite);
     }
 
     @Override
     public @Nullable Lsn pinCommit(
             CollectionId id, Lsn applied, Map<CollectionId, CommitPin> pins) {
-        Collection collection = find(id);
-        if (collection == null) {
-            return unavailableReason(id) == null ? null : flushedLsn(id, applied);
-        }
-        CommitPin pin = collection.pinCommit();
-        if (pin != null) {
-            pins.put(id, pin);
-        } else if (find(id) == null) return null;
-        return collection.flushedUpTo(applied);
+        CollectionSlot slot = slots.get(id);
+        if (slot == null) return null;
+        if (slot.pinCommit() instanceof CommitPin pin) pins.put(id, pin);
+        Lsn flushed = slot.flushedLsn(applied);
+        return slot.state() instanceof CollectionSlot.Absent ? null : flushed;
     }
 
     @Override
     public void close() {
         closed = true; // Set this first, so that a concurrent lookup does not report NotFound.
-        declarations.removeListener(onAssignment);
-        open.values().forEach(Collection::close);
-        open.clear();
-        indexScheduler.close();
-    }
-
-    private static String reason(CollectionId id, FailedCollection failure) {
-        String remedy =
-                Shortage.anyIsCauseOf(failure.cause)
-                        ? "; it will be reopened when " + Shortage.endCondition(failure.cause)
-                        : isJvmError(failure.cause)
-                                ? "; restart the node to reopen it"
-                                : "; its files were left unchanged and other collections are still"
-                                        + " served. A member of a shard group is rebuilt from an"
-                                        + " intact member. On a standalone node, restore the data"
-                                        + " directory from a backup, or drop the collection";
-        return "collection "
-                + id
-                + " is unavailable on this node: "
-                + failure.cause.getMessage()
-                + remedy;
+        environment.declarations().removeListener(onAssignment);
+        reopenQueue.close();
+        environment.verifications().close();
+        slots.values().forEach(CollectionSlot::remove);
+        slots.clear();
+        environment.indexing().close();
     }
 
     private static void delete(Path directory) {
@@ -547,8 +593,60 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         }
     }
 
-    private static GraphRequest graphsOf(CollectionRecord record) {
-        return GraphRequest.of(
-                record.info().indexMode(), record.indexParameters(), record.vectorFields());
+    private final class SlotEvents implements CollectionSlot.Owner {
+        @Override
+        public void beforeTransition(CollectionSlot slot) {
+            // An erasure or a checkpoint must find each collection that has received an entry.
+            active.add(slot);
+        }
+
+        @Override
+        public void onTransition(CollectionSlot slot, CollectionSlot.State state) {
+            if (!(state instanceof Open)) environment.limit().onClosed(slot);
+            switch (state) {
+                case Open(Collection collection) -> {
+                    openings.increment();
+                    if (started && !slot.awaitsReplay())
+                        environment.startBackgroundWork(collection);
+                    environment.limit().onOpened(slot);
+                }
+                case Closed(var summary) -> {
+                    active.remove(slot);
+                    if (!summary.status().isSettled()) reopenQueue.add(slot);
+                }
+                case CollectionSlot.Failed _ -> {}
+                case CollectionSlot.Absent _ -> {
+                    active.remove(slot);
+                    unsaved.remove(slot);
+                }
+            }
+        }
+
+        @Override
+        public void onSummaryChanged(CollectionSlot slot) {
+            unsaved.add(slot);
+        }
+
+        @Override
+        public void requestReopen(CollectionSlot slot) {
+            reopenQueue.add(slot);
+        }
+
+        @Override
+        public void requestCommit() {
+            if (!started || !nextCommitRequest.passed()) return;
+            nextCommitRequest = Deadline.after(COMMIT_RETRY);
+            environment.indexing().requestCheckpoint();
+        }
+
+        @Override
+        public LynseException absenceOf(CollectionId id) {
+            return new LynseException(
+                    closed
+                            ? new LynseError.Unavailable(
+                                    "the node is stopping, or its data is being replaced",
+                                    RETRY_AFTER)
+                            : new LynseError.NotFound("collection", id.toString()));
+        }
     }
 }

@@ -56,7 +56,8 @@ class LegacySegmentsIT {
                                 directory,
                                 ElementType.FLOAT32,
                                 new IndexScheduler(builds),
-                                indexScheduler.mergeListener(() -> {}))) {
+                                indexScheduler.mergeListener(() -> {}),
+                                new PinnedCommits())) {
             assertThat(files.initialCommit().counts().rows()).isEqualTo(ROWS);
             try (DirectoryReader reader = files.read()) {
                 assertVectors(reader);

@@ -3,6 +3,7 @@ package io.lynse.engine.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.derived.files.IndexDeclarations;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
@@ -30,20 +31,27 @@ class OpenCollectionsTest {
     @Test
     void reportsUnavailableInsteadOfNotFoundAfterClose() {
         try (var flushes =
-                new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE)) {
+                        new FlushScheduler(
+                                FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE);
+                var limit = new OpenCollectionLimit(1)) {
             var collections =
                     new OpenCollections(
-                            directory,
-                            flushes,
-                            new IndexScheduler(GraphBuilds.ofThisProcess()),
-                            new IndexDeclarations(IndexDeclaration.Decoder.NONE),
-                            0);
-            assertThatThrownBy(() -> collections.get(new CollectionId(1)))
+                            new CollectionEnvironment(
+                                    directory,
+                                    flushes,
+                                    new IndexScheduler(GraphBuilds.ofThisProcess()),
+                                    new IndexDeclarations(IndexDeclaration.Decoder.NONE),
+                                    limit,
+                                    0,
+                                    limit.newTasks(),
+                                    () -> false,
+                                    new RowChecksums()::compute));
+            assertThatThrownBy(() -> collections.lease(new CollectionId(1)))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class));
             collections.close();
-            assertThatThrownBy(() -> collections.get(new CollectionId(1)))
+            assertThatThrownBy(() -> collections.lease(new CollectionId(1)))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));

@@ -23,6 +23,7 @@ class SegmentEraserIT {
     private static final CommitData AFTER = new CommitData(new Lsn(2), RowCounts.NONE);
 
     @TempDir Path path;
+    private final PinnedCommits pins = new PinnedCommits();
 
     @Test
     void anErasureSurvivesARestartAndWaitsForItsCommitAndForPins() throws IOException {
@@ -48,7 +49,8 @@ class SegmentEraserIT {
                 ((ConcurrentMergeScheduler) files.writer().getConfig().getMergeScheduler()).sync();
                 assertThat(files.writer().getDocStats().maxDoc).isEqualTo(99);
                 assertThat(commit(files)).isEqualTo(Phase.RETAINED);
-                files.unpin(pinned);
+                pins.remove(pinned.getGeneration());
+                files.onUnpinned(pinned.getGeneration());
                 assertThat(commit(files)).isEqualTo(Phase.DONE);
             }
         }
@@ -56,7 +58,7 @@ class SegmentEraserIT {
 
     private CollectionFiles open(IndexScheduler scheduler) throws IOException {
         return CollectionFiles.open(
-                path, ElementType.FLOAT32, scheduler, scheduler.mergeListener(() -> {}));
+                path, ElementType.FLOAT32, scheduler, scheduler.mergeListener(() -> {}), pins);
     }
 
     private static Phase commit(CollectionFiles files) throws IOException {

@@ -77,10 +77,14 @@ public final class IndexDeclarations {
                 });
     }
 
+    /** Returns the properties that declare the indexes of a collection. */
+    public CollectionProperties propertiesOf(CollectionRecord record) {
+        return assigned.getOrDefault(record.info().id(), record.properties());
+    }
+
     /** Returns the keys. Clients can store any property, so a malformed one is only logged. */
     public Set<PostingsKey<?>> keys(CollectionRecord record) {
-        CollectionProperties properties =
-                assigned.getOrDefault(record.info().id(), record.properties());
+        CollectionProperties properties = propertiesOf(record);
         var decoders = List.of(IndexProperties.decoder(properties), adapter);
         var keys = new HashSet<PostingsKey<?>>();
         properties
