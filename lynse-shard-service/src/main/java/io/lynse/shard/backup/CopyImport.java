@@ -8,6 +8,7 @@ import io.lynse.files.FileTrees;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.collection.CollectionStats;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.backup.BackupCatalog;
 import io.lynse.objectstore.backup.BackupReport;
 import io.lynse.objectstore.layout.DeploymentKind;
@@ -197,7 +198,8 @@ public final class CopyImport {
                         ? DeploymentKind.CLUSTER_JSON
                         : DeploymentKind.EQUAL_NODES,
                 List.copyOf(source.groups().keySet()),
-                image.build().toByteString());
+                image.build().toByteString(),
+                source.formatLevel() >= FormatLevel.MANY_COLLECTIONS.number());
     }
 
     private static List<String> leftOut(ClusterImage image, List<CollectionStats> collections) {
