@@ -93,7 +93,7 @@ final class CollectionIndex {
     CompletableFuture<IndexState> codesBuilt(Runnable flush) {
         return codes.built(
                 next ->
-                        scheduler.submit(
+                        scheduler.submitFlush(
                                 () -> {
                                     try {
                                         flush.run();

@@ -4,22 +4,23 @@ import io.lynse.engine.derived.lifecycle.BuildCheckpoint;
 import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.derived.lifecycle.IndexKind;
 import io.lynse.engine.derived.lifecycle.IndexWork;
+import io.lynse.engine.derived.lifecycle.LoadFailures;
 import io.lynse.engine.derived.lifecycle.SegmentIndexes;
 import io.lynse.engine.resources.IndexFileResources;
 import io.lynse.engine.vector.codes.CodeIndexKey;
 import io.lynse.engine.vector.hnsw.SegmentSidecars;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
+import io.lynse.engine.vector.hnsw.SidecarFile;
 import io.lynse.engine.view.SegmentView;
 
 import org.apache.lucene.index.LeafReader;
-import org.apache.lucene.util.IOConsumer;
-import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,7 @@ public final class SegmentCodes implements SegmentIndexes {
     private final CollectionCodes collection;
     private final SegmentSidecars segment;
     private final IndexFileResources resources;
+    private final LoadFailures<CodeIndexKey> loads = new LoadFailures<>();
 
     /** An empty value means that the segment cannot have the index. */
     private final Map<CodeIndexKey, Optional<CodeIndex>> loaded = new ConcurrentHashMap<>();
@@ -95,7 +97,9 @@ public final class SegmentCodes implements SegmentIndexes {
 
     @Override
     public void open(IndexWork work) throws IOException {
-        forEachMissing(
+        deleteUnwanted();
+        loads.loadAll(
+                this::missing,
                 key -> {
                     if (fileOf(key).sidecar().verify(work::checkCancelled)) load(key);
                 });
@@ -103,7 +107,8 @@ public final class SegmentCodes implements SegmentIndexes {
 
     @Override
     public void build(IndexWork work) throws IOException {
-        forEachMissing(
+        loads.buildAll(
+                missing(),
                 key -> {
                     try (var checkpoint =
                             new BuildCheckpoint(
@@ -119,7 +124,10 @@ public final class SegmentCodes implements SegmentIndexes {
     @Override
     public void verify(LongConsumer progress) throws IOException {
         for (CodeIndexKey key : loaded.keySet()) {
-            if (!fileOf(key).sidecar().scrub(progress::accept)) unload(key);
+            SidecarFile file = fileOf(key).sidecar();
+            if (file.scrub(progress::accept)) continue;
+            file.delete(); // The next load could still find intact pages in the page cache.
+            unload(key);
         }
     }
 
@@ -133,8 +141,16 @@ public final class SegmentCodes implements SegmentIndexes {
         return rows() < CodeIndex.ROWS_MIN ? List.of() : collection.wanted();
     }
 
-    /** Deletes the unwanted indexes first. An index that fails does not prevent the others. */
-    private void forEachMissing(IOConsumer<CodeIndexKey> step) throws IOException {
+    /**
+     * Uses the keys of the last cleanup, so that a change of the request leaves no unknown file.
+     */
+    private List<CodeIndexKey> missing() {
+        return Objects.requireNonNull(stored).stream()
+                .filter(key -> !loaded.containsKey(key))
+                .toList();
+    }
+
+    private void deleteUnwanted() {
         List<CodeIndexKey> wanted = wanted();
         if (!wanted.equals(stored)) {
             segment.deleteFilesExcept(
@@ -143,7 +159,6 @@ public final class SegmentCodes implements SegmentIndexes {
             loaded.keySet().stream().filter(key -> !wanted.contains(key)).forEach(this::unload);
             stored = wanted;
         }
-        IOUtils.applyToAll(wanted.stream().filter(key -> !loaded.containsKey(key)).toList(), step);
     }
 
     private CodeIndexFile fileOf(CodeIndexKey key) {

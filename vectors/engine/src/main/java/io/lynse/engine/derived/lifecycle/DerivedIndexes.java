@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 import io.lynse.net.ExponentialBackoff;
 import io.lynse.storage.resource.TaskGroup;
+import io.lynse.storage.resource.TaskPool;
 
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexReader;
@@ -70,6 +71,9 @@ public final class DerivedIndexes extends FilterDirectory {
 
     private static final Duration VERIFICATION_INTERVAL_MIN = Duration.ofMinutes(1);
 
+    private static final TaskPool VERIFICATIONS =
+            TaskPool.lowPriority("lynse-index-verify").withIdleTimeout();
+
     private enum Phase {
         IDLE,
         OPENING,
@@ -103,6 +107,7 @@ public final class DerivedIndexes extends FilterDirectory {
 
     private final Object lock = new Object();
     private final IORunnable deleteOrphans;
+    private final TaskGroup verifications = VERIFICATIONS.newGroup();
 
     /** Complete before the first segment is published. */
     private final Map<IndexKind, Jobs<?>> kinds = new EnumMap<>(IndexKind.class);
@@ -213,7 +218,7 @@ public final class DerivedIndexes extends FilterDirectory {
             if (now - verifiedAtNanos < VERIFICATION_INTERVAL_MIN.toNanos()) return;
             verifiedAtNanos = now;
         }
-        for (Jobs<?> jobs : kinds.values()) jobs.loads.execute(() -> jobs.verify(_ -> true));
+        verifications.execute(() -> verify(_ -> true));
     }
 
     /**
@@ -222,6 +227,7 @@ public final class DerivedIndexes extends FilterDirectory {
      */
     public void stop() {
         isStopped = true;
+        verifications.closeAndWait();
         for (Jobs<?> jobs : kinds.values()) {
             jobs.loads.closeAndWait();
             jobs.builds.closeAndWait();

@@ -14,7 +14,8 @@ public interface SegmentIndexes {
     boolean isCurrent();
 
     /**
-     * Deletes the unwanted indexes, and loads the wanted ones that have an intact file.
+     * Loads the wanted indexes that have an intact file. This method or the build also deletes the
+     * unwanted ones.
      *
      * @throws IOException if such a file cannot be loaded at the moment. No build replaces the
      *     file.

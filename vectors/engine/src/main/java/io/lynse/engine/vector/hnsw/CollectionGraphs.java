@@ -3,6 +3,7 @@ package io.lynse.engine.vector.hnsw;
 import io.lynse.engine.derived.lifecycle.DerivedIndexes;
 import io.lynse.engine.derived.lifecycle.IndexKind;
 import io.lynse.engine.derived.lifecycle.IndexWork;
+import io.lynse.engine.derived.lifecycle.LoadFailures;
 import io.lynse.engine.derived.lifecycle.SegmentIndexes;
 import io.lynse.engine.vector.graph.scoring.GraphCodes;
 
@@ -10,7 +11,6 @@ import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.util.IORunnable;
-import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -119,12 +119,9 @@ public final class CollectionGraphs {
         if (condition) throw new MergePolicy.MergeAbortedException("the graph is no longer needed");
     }
 
-    private interface GraphStep {
-        void run(GraphLoader loader, IORunnable checkAborted) throws IOException;
-    }
-
     private final class SegmentGraphs implements SegmentIndexes {
         private final SegmentSidecars segment;
+        private final LoadFailures<GraphDefinition> loads = new LoadFailures<>();
 
         /** The graphs that may have a file without being loaded, or null if they are unknown. */
         private volatile @Nullable List<GraphDefinition> stored;
@@ -150,33 +147,39 @@ public final class CollectionGraphs {
 
         @Override
         public void open(IndexWork work) throws IOException {
-            builds.runLoad(
-                    () ->
-                            forEachMissing(
-                                    work,
-                                    (loader, check) -> {
-                                        SegmentGraph graph = loader.tryOpen();
-                                        if (graph == null && loader.needsLinking()) return;
-                                        if (graph == null)
-                                            graph = loader.create(List.of(), counter);
-                                        add(graph);
-                                        builds.warmUpLoaded(graph, check);
-                                    }));
+            applyRequest();
+            deleteUnwantedFiles();
+            builds.runLoad(() -> loads.loadAll(this::missing, graph -> load(graph, work)));
+        }
+
+        private void load(GraphDefinition definition, IndexWork work) throws IOException {
+            IORunnable check = checkWanted(definition, work);
+            check.run();
+            var loader = new GraphLoader(work.segment(), definition, builds, check);
+            SegmentGraph graph = loader.tryOpen();
+            if (graph == null && loader.needsLinking()) return;
+            if (graph == null) graph = loader.create(List.of(), counter);
+            add(graph);
+            builds.warmUpLoaded(graph, check);
         }
 
         @Override
         public void build(IndexWork work) throws IOException {
-            forEachMissing(
-                    work,
-                    (loader, check) -> {
-                        SegmentGraph graph = loader.create(work.sources(), counter);
-                        add(graph);
-                        if (work.trigger() == IndexWork.Trigger.MERGE) {
-                            builds.warmUpBuilt(graph, check);
-                        } else {
-                            builds.warmUpLoaded(graph, check);
-                        }
-                    });
+            deleteUnwantedFiles();
+            loads.buildAll(missing(), graph -> create(graph, work));
+        }
+
+        private void create(GraphDefinition definition, IndexWork work) throws IOException {
+            IORunnable check = checkWanted(definition, work);
+            check.run();
+            var loader = new GraphLoader(work.segment(), definition, builds, check);
+            SegmentGraph graph = loader.create(work.sources(), counter);
+            add(graph);
+            if (work.trigger() == IndexWork.Trigger.MERGE) {
+                builds.warmUpBuilt(graph, check);
+            } else {
+                builds.warmUpLoaded(graph, check);
+            }
         }
 
         @Override
@@ -189,19 +192,6 @@ public final class CollectionGraphs {
         @Override
         public void close() {
             // The graphs close with their SegmentSidecars.
-        }
-
-        /** A graph that fails does not prevent the others. */
-        private void forEachMissing(IndexWork work, GraphStep step) throws IOException {
-            applyRequest();
-            deleteUnwantedFiles();
-            IOUtils.applyToAll(
-                    missing(),
-                    definition -> {
-                        IORunnable check = checkWanted(definition, work);
-                        check.run();
-                        step.run(new GraphLoader(work.segment(), definition, builds, check), check);
-                    });
         }
 
         /** If codes are disabled, Lucene searches the main graphs that would have them. */

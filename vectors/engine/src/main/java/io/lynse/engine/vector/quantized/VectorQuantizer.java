@@ -79,18 +79,25 @@ public final class VectorQuantizer implements AutoCloseable {
     /**
      * Adds this kind of index to a collection.
      *
-     * @param loadsFiles whether to load the existing files without waiting for a search
+     * @param usesFiles whether to load the existing files without waiting for a search. Otherwise
+     *     they are deleted, and none is written.
      */
-    public void register(DerivedIndexes indexes, LongPredicate hasSpaceFor, boolean loadsFiles) {
-        if (!enabled) return;
+    public void register(DerivedIndexes indexes, LongPredicate hasSpaceFor, boolean usesFiles) {
         indexes.register(
                 IndexKind.QUANTIZED_VECTORS,
                 reader -> {
                     var created =
                             new QuantizedSegment(
-                                    indexes, SegmentSidecars.require(reader), hasSpaceFor);
-                    if (loadsFiles && created.segment.hadFiles(SidecarDirectory.QUANTIZED_SUFFIX))
+                                    indexes,
+                                    SegmentSidecars.require(reader),
+                                    usesFiles ? hasSpaceFor : _ -> false);
+                    if (!created.segment.hadFiles(SidecarDirectory.QUANTIZED_SUFFIX))
+                        return created;
+                    if (enabled && usesFiles) {
                         created.want();
+                    } else {
+                        created.deleteFiles();
+                    }
                     return created;
                 },
                 () -> {});
@@ -280,7 +287,7 @@ public final class VectorQuantizer implements AutoCloseable {
         }
 
         private void store(SidecarFile file, SegmentVectors vectors, IndexWork work) {
-            segment.deleteFilesExcept(SidecarDirectory.QUANTIZED_SUFFIX, List.of());
+            deleteFiles();
             if (!hasSpaceFor.test(vectors.quantizedBytes())) return;
             try {
                 file.write(out -> vectors.writeQuantized(out, work::checkCancelled));
@@ -302,6 +309,10 @@ public final class VectorQuantizer implements AutoCloseable {
         public void close() {
             pending.remove(this);
             if (ready instanceof SegmentVectors vectors) free(vectors);
+        }
+
+        private void deleteFiles() {
+            segment.deleteFilesExcept(SidecarDirectory.QUANTIZED_SUFFIX, List.of());
         }
 
         private void free(SegmentVectors vectors) {

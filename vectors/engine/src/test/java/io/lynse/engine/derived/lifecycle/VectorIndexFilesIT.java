@@ -133,6 +133,16 @@ class VectorIndexFilesIT {
     }
 
     @Test
+    void aRestartDeletesTheQuantizedVectorsOfAnEarlierMode() throws IOException {
+        Path file = index(EXACT);
+        test.setIndex(id, "IVF-L2", false);
+
+        reopen();
+
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
     void anotherModeDeletesTheCodes() throws IOException {
         Path file = index("IVF-L2");
 

@@ -12,6 +12,10 @@ import io.lynse.storage.resource.TaskPool;
  */
 public final class IndexScheduler implements AutoCloseable {
 
+    private static final TaskPool FLUSHES =
+            TaskPool.fixed("lynse-index-flush", 1).withIdleTimeout();
+
+    private final TaskGroup flushes = FLUSHES.newGroup();
     private final GraphBuilds builds;
     private final TaskGroup tasks;
     private final IndexFileResources indexFiles;
@@ -65,8 +69,13 @@ public final class IndexScheduler implements AutoCloseable {
         checkpointRequest.run();
     }
 
+    /** Runs the flush that precedes a build, without delaying the follow-up work of merges. */
+    public void submitFlush(Runnable flush) {
+        flushes.execute(flush);
+    }
+
     /** Runs the task asynchronously. Drops it if the node is shutting down. */
-    public void submit(Runnable task) {
+    private void submit(Runnable task) {
         // If the task is cancelled, the next start finds the merged files or merges again.
         tasks.execute(task);
     }
@@ -98,5 +107,6 @@ public final class IndexScheduler implements AutoCloseable {
     @Override
     public void close() {
         tasks.close();
+        flushes.close();
     }
 }
