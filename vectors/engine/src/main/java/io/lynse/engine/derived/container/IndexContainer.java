@@ -73,6 +73,7 @@ public final class IndexContainer implements AutoCloseable {
     private static final int REMOVED_DIVISOR = 4;
 
     private static final int BLOCKS_PER_READ = 256;
+    private static final int COPY_BYTES = 1 << 20;
     private static final AtomicLong TEMPORARY_FILES = new AtomicLong();
 
     private final Path path;
@@ -96,6 +97,8 @@ public final class IndexContainer implements AutoCloseable {
     @GuardedBy("this")
     private boolean isClosed;
 
+    private volatile boolean isCompactionDue;
+
     /**
      * Creates an empty container. Without {@link #load}, the first section replaces an existing
      * file.
@@ -112,7 +115,10 @@ public final class IndexContainer implements AutoCloseable {
         return path;
     }
 
-    /** Reads the headers and labels of an existing file, up to the first invalid header. */
+    /**
+     * Reads the headers and labels of an existing file, and truncates it at the first invalid
+     * header. Call it before any build.
+     */
     public synchronized List<IndexSection> load() throws IOException {
         try (var file = new RandomAccessFile(path.toFile(), "r")) {
             long length = file.length();
@@ -131,7 +137,14 @@ public final class IndexContainer implements AutoCloseable {
                 end += header.sectionBytes();
             }
         }
-        if (offsets.isEmpty()) delete();
+        if (offsets.isEmpty()) {
+            delete();
+        } else if (Files.size(path) > end) {
+            try (FileChannel torn = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                torn.truncate(end);
+            }
+        }
+        updateCompactionDue();
         return List.copyOf(offsets.keySet());
     }
 
@@ -262,21 +275,52 @@ public final class IndexContainer implements AutoCloseable {
         onCorruption.accept("the file is missing or truncated");
     }
 
-    /**
-     * Removes a section, and the file with its last section. A compaction needs the given space.
-     */
-    public void remove(IndexSection section, LongPredicate hasSpaceFor) {
+    /** Marks a section as removed, and deletes the file with its last section. */
+    public void remove(IndexSection section) {
         synchronized (writeLock) {
             try {
                 markRemoved(section);
-                compactIfDue(hasSpaceFor);
             } catch (IOException failure) {
                 log.atDebug()
                         .addKeyValue("path", path)
                         .setCause(failure)
-                        .log("failed to free the space of a removed index");
+                        .log("failed to mark an index as removed");
             }
+            updateCompactionDue();
         }
+    }
+
+    public boolean isCompactionDue() {
+        return isCompactionDue;
+    }
+
+    /**
+     * Frees the space of removed sections, if that is due. After a failure, the next removal or
+     * load makes it due again.
+     *
+     * @param checkpoint is called often, and may block or throw
+     */
+    public void compactIfDue(LongPredicate hasSpaceFor, Runnable checkpoint) {
+        synchronized (writeLock) {
+            if (!isCompactionDue) return;
+            try {
+                compact(hasSpaceFor, checkpoint);
+            } catch (IOException failure) {
+                log.atDebug()
+                        .addKeyValue("path", path)
+                        .setCause(failure)
+                        .log("failed to free the space of removed indexes");
+            }
+            isCompactionDue = false;
+        }
+    }
+
+    private synchronized void updateCompactionDue() {
+        isCompactionDue = end - usedBytes() > end / REMOVED_DIVISOR;
+    }
+
+    private synchronized long usedBytes() {
+        return offsets.keySet().stream().mapToLong(IndexSection::fileBytes).sum();
     }
 
     private synchronized void markRemoved(IndexSection section) throws IOException {
@@ -293,20 +337,19 @@ public final class IndexContainer implements AutoCloseable {
     }
 
     /** Copies the sections with their checksums, so corruption stays detectable. */
-    private void compactIfDue(LongPredicate hasSpaceFor) throws IOException {
+    private void compact(LongPredicate hasSpaceFor, Runnable checkpoint) throws IOException {
         Map<IndexSection, Long> kept;
         long keptBytes;
         long startGeneration;
         synchronized (this) {
-            keptBytes = offsets.keySet().stream().mapToLong(IndexSection::fileBytes).sum();
-            if (end - keptBytes <= end / REMOVED_DIVISOR) return;
+            keptBytes = usedBytes();
             kept = new LinkedHashMap<>(offsets);
             startGeneration = generation;
         }
         if (!hasSpaceFor.test(keptBytes)) return;
         Path copy = temporaryPath();
         try {
-            copySections(kept, copy);
+            copySections(kept, copy, checkpoint);
             if (keptBytes >= FSYNC_BYTES_MIN) DurableFiles.fsync(copy);
             synchronized (this) {
                 requireGeneration(startGeneration);
@@ -324,14 +367,18 @@ public final class IndexContainer implements AutoCloseable {
         }
     }
 
-    private void copySections(Map<IndexSection, Long> sections, Path target) throws IOException {
+    private void copySections(Map<IndexSection, Long> sections, Path target, Runnable checkpoint)
+            throws IOException {
         try (FileChannel in = FileChannel.open(path);
                 var out = new OutputStreamDataOutput(Files.newOutputStream(target))) {
             for (Map.Entry<IndexSection, Long> each : sections.entrySet()) {
                 var bytes =
                         new InputStreamDataInput(
                                 Channels.newInputStream(in.position(each.getValue())));
-                out.copyBytes(bytes, each.getKey().fileBytes());
+                for (long left = each.getKey().fileBytes(); left > 0; left -= COPY_BYTES) {
+                    checkpoint.run();
+                    out.copyBytes(bytes, Math.min(left, COPY_BYTES));
+                }
             }
         }
     }
@@ -372,6 +419,7 @@ public final class IndexContainer implements AutoCloseable {
         offsets.clear();
         end = 0;
         generation++;
+        isCompactionDue = false;
         unmap();
     }
 

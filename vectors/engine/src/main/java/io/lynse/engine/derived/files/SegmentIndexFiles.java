@@ -140,7 +140,7 @@ final class SegmentIndexFiles {
         try {
             container.syncIfLarge(section);
         } catch (IOException failure) {
-            container.remove(section, hasSpaceFor);
+            container.remove(section);
             throw failure;
         }
         replace(key, section);
@@ -169,7 +169,7 @@ final class SegmentIndexFiles {
             IndexFile file = IndexFile.open(section);
             ready.put(key, new OpenIndex(file, key.open(file)));
         } catch (IOException | RuntimeException | InternalError unusable) {
-            container.remove(section, hasSpaceFor);
+            container.remove(section);
             throw new IOException(
                     "cannot open the index " + key.label() + " in " + path(), unusable);
         }
@@ -212,7 +212,7 @@ final class SegmentIndexFiles {
                         container.verify(section, progress);
                         replace(key, section);
                     },
-                    () -> container.remove(section, hasSpaceFor));
+                    () -> container.remove(section));
         }
     }
 
@@ -220,7 +220,8 @@ final class SegmentIndexFiles {
             throws IOException {
         var legacy = new LegacyIndexFile(file, progress);
         PostingsKey<?> key = parseLabel(legacy.label(), onKey);
-        if (hasSpaceFor.test(Files.size(file)))
+        // The watermarks do not apply, because deleting the old file frees as much.
+        if (directory.toFile().getUsableSpace() > 2 * Files.size(file))
             add(key, container.append(legacy.label(), out -> legacy.copyTo(out, progress)));
     }
 
@@ -271,16 +272,16 @@ final class SegmentIndexFiles {
 
     /** Deletes an index. Waits for a build that is writing to the file. */
     synchronized void delete(PostingsKey<?> key) {
-        if (ready.remove(key) instanceof OpenIndex index)
-            container.remove(index.file.section(), hasSpaceFor);
-        if (unpublished.remove(key) instanceof IndexSection section)
-            container.remove(section, hasSpaceFor);
+        if (ready.remove(key) instanceof OpenIndex index) container.remove(index.file.section());
+        if (unpublished.remove(key) instanceof IndexSection section) container.remove(section);
     }
 
-    /** Deletes the file of a segment that a merge has replaced, even after {@link #close}. */
-    void deleteAll() {
-        container.delete();
-        IOUtils.deleteFilesIgnoringExceptions(path());
+    boolean isCompactionDue() {
+        return container.isCompactionDue();
+    }
+
+    void compactIfDue(Runnable checkpoint) {
+        container.compactIfDue(hasSpaceFor, checkpoint);
     }
 
     void close() {

@@ -15,8 +15,6 @@ import io.lynse.engine.resources.IndexFileResources;
 import io.lynse.engine.segment.PartRows;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.SidecarDirectory;
-import io.lynse.files.MappingBudget;
-import io.lynse.files.MappingUsage.Purpose;
 import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.request.Deadline;
 
@@ -211,7 +209,8 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
 
         @Override
         public boolean isCurrent() {
-            return !files.isLarge() || (isLoaded && files.keys().equals(wantedKeys()));
+            return !files.isLarge()
+                    || (isLoaded && files.keys().equals(wantedKeys()) && !files.isCompactionDue());
         }
 
         @Override
@@ -237,6 +236,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
             load(work.segment(), work);
             try (Closeable _ = files::publish;
                     var onCore = new BuildCheckpoint(work.isCancelled())) {
+                if (work.trigger() == IndexWork.Trigger.BACKGROUND) files.compactIfDue(onCore);
                 // A flush never waits for a core.
                 buildMissing(
                         work,
@@ -293,8 +293,7 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                 throws IOException {
             LongPredicate hasSpaceFor =
                     wanted.isDeclared(key) ? resources.hasSpaceFor() : resources.hasSpareSpaceFor();
-            // A build maps the runs that it spills.
-            MappingBudget.ofThisProcess().reserve(Purpose.INDEX_FILE);
+
             try (var builder =
                     new IndexFileBuilder(
                             key, files, hasSpaceFor, checkpoint, IndexFileBuilder.RUN_BYTES_MAX)) {

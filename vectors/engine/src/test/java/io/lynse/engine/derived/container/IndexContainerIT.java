@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -54,8 +55,11 @@ class IndexContainerIT {
                             while (!isDone.get()) assertContent(kept, 2);
                         });
         try {
-            container.remove(first, _ -> true);
-            for (int i = 0; i < 100; i++) container.remove(append(3), _ -> true);
+            container.remove(first);
+            for (int i = 0; i < 100; i++) {
+                container.remove(append(3));
+                container.compactIfDue(_ -> true, () -> {});
+            }
         } finally {
             isDone.set(true);
         }
@@ -71,11 +75,22 @@ class IndexContainerIT {
     }
 
     @Test
-    void aRemovalWithoutSpaceForACompactionSurvivesARestart() throws IOException {
+    void aRemovalWithoutACompactionSurvivesARestart() throws IOException {
         IndexSection removed = append(1);
         append(2);
 
-        container.remove(removed, _ -> false);
+        container.remove(removed);
+        assertThatThrownBy(
+                        () ->
+                                container.compactIfDue(
+                                        _ -> true,
+                                        () -> {
+                                            throw new CancellationException();
+                                        }))
+                .isInstanceOf(CancellationException.class);
+        container.compactIfDue(_ -> false, () -> {});
+
+        assertThat(directory).isDirectoryNotContaining("glob:**.tmp-*");
 
         assertThat(path).hasSize(2 * removed.fileBytes());
         assertThat(reload()).singleElement().satisfies(section -> assertContent(section, 2));
@@ -104,7 +119,9 @@ class IndexContainerIT {
         append(1);
         append(2);
         Files.write(path, Arrays.copyOf(Files.readAllBytes(path), (int) Files.size(path) - 1));
-        assertThat(reload()).hasSize(1);
+        assertThat(reload())
+                .singleElement()
+                .satisfies(section -> assertThat(path).hasSize(section.fileBytes()));
 
         append(3);
 

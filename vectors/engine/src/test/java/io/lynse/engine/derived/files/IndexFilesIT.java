@@ -214,9 +214,12 @@ class IndexFilesIT {
         assertThat(storedLabels()).hasSize(INDEXES);
         assertThat(indexFiles()).hasSize(1);
 
+        long bytes = Files.size(indexFiles().getFirst());
+
         indexes().declare(Set.of());
 
         await().until(() -> storedLabels().size() == 1);
+        await().until(() -> Files.size(indexFiles().getFirst()) < bytes / 2);
     }
 
     @ParameterizedTest
