@@ -14,6 +14,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.row.ElementType;
+import io.lynse.model.row.RowId;
 import io.lynse.model.row.WriteKind;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.entry.ApplyResult;
@@ -185,7 +186,9 @@ final class CorruptionChild {
      */
     private void createDataDirectory(Path node, Path original) throws IOException {
         var workload = new Workload(SEED);
-        try (Engine engine = TestEngine.open(settings(node), LOG)) {
+        // Closing a collection can start a checkpoint, which must not overlap the live copy.
+        EngineSettings allOpen = settings(node).toBuilder().openCollectionsMax(1_000).build();
+        try (Engine engine = TestEngine.open(allOpen, LOG)) {
             new WorkloadDriver(
                             engine,
                             workload,
@@ -208,6 +211,7 @@ final class CorruptionChild {
                 Op op = workload.next(2, model);
                 if (!(op instanceof Op.Drop)) submit(engine, op);
             }
+            replaceOneRow(engine, id);
             // An entry is recorded as durable with the next entry or after an idle period. From
             // then on, corruption in it is not treated as a torn tail.
             engine.checkpoint();
@@ -234,6 +238,14 @@ final class CorruptionChild {
         submit(engine, new Op.Index(id));
         engine.indexes().built(id).join();
         return id;
+    }
+
+    /** Gives the graph's segment a .liv file. Early merges can remove those of other segments. */
+    private void replaceOneRow(Engine engine, CollectionId id) {
+        List<RowId> ids = List.of(RowId.of(GRAPH_ROWS / 2));
+        float[][] vectors = {Workload.vector(12, new Random(SEED + 1))};
+        long clock = (model.lsn() + 1) << 16;
+        submit(engine, new Op.Write(id, WriteKind.UPSERT, ids, vectors, List.of(), clock));
     }
 
     private void submit(Engine engine, Op op) {
