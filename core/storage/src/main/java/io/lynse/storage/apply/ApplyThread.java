@@ -284,6 +284,8 @@ public final class ApplyThread implements DurabilityListener {
                 String reason = fail(failed);
                 if (pending != null) submitted.fail(pending, outcomeUnknown(reason, failed));
             }
+            // A checkpoint must not wait for a backlog, whose collections cannot close without one.
+            if (!readUnderLock(tasks::isEmpty)) return;
         }
     }
 

@@ -35,8 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 /** Tests the log operations that the replication shell uses for locally originated entries. */
 class MemberLogIT {
@@ -140,6 +142,38 @@ class MemberLogIT {
         assertThat(notifications)
                 .containsExactly(
                         new Notification(log.lastLsn().value(), entry.decoded().writeId(), true));
+    }
+
+    @Test
+    void checkpointDoesNotWaitForBacklogOfCommittedEntries() {
+        Lsn first = log.lastLsn().next();
+        var afterFirst = new CompletableFuture<Boolean>();
+        var afterOthers = new CompletableFuture<Boolean>();
+        log.setAppliedListener(
+                (lsn, _, _) -> (lsn.equals(first) ? afterFirst : afterOthers).join());
+        for (int i = 0; i < 3; i++) append(rows(collection, 1));
+        log.sync(log.lastLsn()).join();
+        var checkpoint = new FutureTask<Lsn>(node.engine()::checkpoint);
+        try {
+            log.commitUpTo(log.lastLsn());
+            await().until(() -> log.appliedLsn().equals(first));
+            Thread caller = Thread.ofPlatform().start(checkpoint);
+            await().atMost(Duration.ofMinutes(1)).until(() -> waitsForApplyThread(caller));
+            afterFirst.complete(true);
+
+            assertThat(checkpoint).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(first);
+        } finally {
+            afterFirst.complete(true);
+            afterOthers.complete(true);
+        }
+        await().until(() -> log.appliedLsn().equals(log.lastLsn()));
+    }
+
+    private static boolean waitsForApplyThread(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .map(StackTraceElement::getMethodName)
+                .toList()
+                .containsAll(List.of("runBetweenEntries", "join"));
     }
 
     @Test
