@@ -299,12 +299,13 @@ public final class StoredIndexes extends FilterDirectory implements StoredIndexS
                             key, files, hasSpaceFor, checkpoint, IndexFileBuilder.RUN_BYTES_MAX)) {
                 int row = 0;
                 for (LeafReader source : work.sources()) {
-                    // Otherwise corrupt postings would get a valid checksum.
+                    // Otherwise corrupt postings would get a valid checksum. The merge verifies
+                    // each block again, because its page may have left the cache since.
                     IndexFile file = filesOf(source).verified(key, _ -> checkpoint.run());
                     if (file == null) {
                         analyze(work.segment(), row, row + source.numDocs(), builder);
                     } else {
-                        builder.addRun(new IndexRun(file, source.getLiveDocs()));
+                        builder.addRun(new IndexRun(file.verified(), source.getLiveDocs()));
                     }
                     row += source.numDocs();
                 }
