@@ -20,6 +20,9 @@ final class LiveCounts {
     /** Shorter posting lists are read for each query, which bounds the number of stored counts. */
     private static final int STORED_POSTINGS_MIN = 512;
 
+    /** A file with so few terms stores all counts, because a facet reads every term. */
+    private static final int FEW_TERMS_MAX = 1_024;
+
     private record Count(int rows, int logPosition) {}
 
     private final int size;
@@ -65,8 +68,10 @@ final class LiveCounts {
     /** See {@link TermCounter#count}. Each request passes its own reader of the index. */
     int count(InvertedIndex index, int term, IntConsumer work) {
         int postings = index.count(term);
-        if (postings < STORED_POSTINGS_MIN || postings == index.size())
-            return recount.count(index, term, work);
+        boolean isStored =
+                postings >= STORED_POSTINGS_MIN
+                        || (index instanceof IndexFile && index.termCount() <= FEW_TERMS_MAX);
+        if (!isStored || postings == index.size()) return recount.count(index, term, work);
         Count known = counts.get(term);
         if (known != null && known.logPosition == logPosition) return known.rows;
         int rows =
