@@ -25,6 +25,9 @@ import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.wire.v1.CatalogState;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -34,6 +37,8 @@ import java.util.function.BooleanSupplier;
 
 /** The entries, the catalog and the Lucene files of vector collections, for storage. */
 final class VectorFormat implements DatasetFormat {
+
+    private static final Logger log = LoggerFactory.getLogger(VectorFormat.class);
 
     private final EngineSettings settings;
     private final DiskSpace disk;
@@ -131,7 +136,8 @@ final class VectorFormat implements DatasetFormat {
         }
     }
 
-    private void summarize(Path root, CollectionRecord record) throws IOException {
+    /** A failure is not corruption, because the files have passed their verification. */
+    private void summarize(Path root, CollectionRecord record) {
         try (var flushes =
                         new FlushScheduler(
                                 settings.flushThresholds(), resources.flushes, observer);
@@ -149,6 +155,11 @@ final class VectorFormat implements DatasetFormat {
                             () -> false,
                             new RowChecksums()::compute),
                     record);
+        } catch (IOException | RuntimeException failure) {
+            log.atWarn()
+                    .addKeyValue("collection", record.info().id())
+                    .addKeyValue("reason", failure.toString())
+                    .log("failed to summarize a collection; the installation will open it");
         }
     }
 }
