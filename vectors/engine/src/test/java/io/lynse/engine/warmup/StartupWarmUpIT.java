@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -73,14 +75,15 @@ class StartupWarmUpIT {
 
     /** Simulates {@code kill -9} during the warm-up. Leftover files must not accumulate. */
     @Test
-    void deletesLeftoversOfKilledProcess() {
+    void deletesLeftoversOfKilledProcess() throws IOException {
         Path leftovers = directory.resolve("data").resolve("warm-up");
         var settings = EngineSettings.of(directory.resolve("data"));
         try (var engine = new TestEngine(settings.toBuilder().warmUp(false).build())) {
             assertThat(engine.engine().health().isWarmingUp()).isFalse();
         }
         assertThat(StartupWarmUp.write(leftovers, () -> true)).isEqualTo(StartupWarmUp.BATCHES);
-        assertThat(leftovers).isNotEmptyDirectory();
+        // Closing the collection has deleted its uncommitted files, but a kill would not.
+        Files.write(leftovers.resolve("_0.cfs"), new byte[] {1});
         new TestEngine(settings.toBuilder().warmUp(true).build()).close();
         assertThat(leftovers).doesNotExist();
     }
