@@ -329,7 +329,9 @@ class AttachmentsIT {
     @Test
     void anUpsertDoesNotGiveCorruptAttachmentsAValidHash() throws IOException {
         try (Collection collection = open(ElementType.FLOAT32)) {
-            attach(collection, new AttachmentBatch.Named(add(collection, 1), "marker", vectors(1)));
+            // A small segment is verified when it opens, so the upsert would never see it.
+            var large = Vectors.of(new float[100][4_096]);
+            attach(collection, new AttachmentBatch.Named(add(collection, 100), "marker", large));
             collection.prepareCommit(new Lsn(lsn));
             collection.finishCommit();
         }
