@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Compares the index modes on one data set, in an in-process engine. */
 @Command(
@@ -110,7 +111,7 @@ final class IndexesBenchCommand implements Callable<Integer> {
                             + " |");
             out.println("|---|---|---|---|---|---|");
             for (String mode : modes) {
-                out.println(measure(node, embeddings, mode));
+                out.println(measure(node, directory, embeddings, mode));
                 out.flush();
             }
             return 0;
@@ -133,8 +134,8 @@ final class IndexesBenchCommand implements Callable<Integer> {
         }
     }
 
-    private String measure(BenchNode node, Embeddings embeddings, String mode)
-            throws InterruptedException {
+    private String measure(BenchNode node, Path directory, Embeddings embeddings, String mode)
+            throws IOException, InterruptedException {
         // A restart frees what the previous mode has in memory.
         setIndex(node, BenchNode.EXACT);
         node.engine().checkpoint();
@@ -165,7 +166,17 @@ final class IndexesBenchCommand implements Callable<Integer> {
                     millis.median(),
                     rate,
                     buildSeconds,
-                    node.engine().indexes().bytes() / 1e6);
+                    (node.engine().indexes().bytes() + mappedCodeBytes(directory)) / 1e6);
+        }
+    }
+
+    /** The engine's budgets omit these files, but searches need them in the page cache. */
+    private static long mappedCodeBytes(Path directory) throws IOException {
+        try (Stream<Path> files =
+                Files.list(directory.resolve("collections/" + BenchNode.COLLECTION))) {
+            return files.filter(file -> file.toString().endsWith(".codeindex"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 
