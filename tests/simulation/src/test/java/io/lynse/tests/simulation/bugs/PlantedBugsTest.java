@@ -157,7 +157,7 @@ class PlantedBugsTest {
                             "drillSupersedesSource",
                             43,
                             "a restore of the newest state ignores no history"),
-                    arguments("cloneKeepsClaim", 4, "no clone replaces a restore point"),
+                    arguments("cloneKeepsClaim", 14, "no clone replaces a restore point"),
                     arguments("lostObjectStopsUploads", 1, "uploads and sweeps catch up"),
                     arguments(
                             "inheritDuringUpload", 739, "a dropped file is never referenced again"),
