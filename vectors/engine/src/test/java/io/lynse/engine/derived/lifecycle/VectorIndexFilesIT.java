@@ -195,7 +195,7 @@ class VectorIndexFilesIT {
     }
 
     private Path index(String mode) throws IOException {
-        assumeTrue(FlatScanner.isAvailable() || !mode.equals(EXACT));
+        if (mode.equals(EXACT)) assumeTrue(FlatScanner.isAvailable(), "quantizing needs SIMD");
         test.add(id, Ids.range(0, ROWS), rows);
         test.setIndex(id, mode, false);
         test.engine().checkpoint();
