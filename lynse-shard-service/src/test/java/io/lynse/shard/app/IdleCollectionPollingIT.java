@@ -36,6 +36,12 @@ class IdleCollectionPollingIT {
                             () ->
                                     assertThat(node.get("/metrics").text())
                                             .contains("lynse_rows 19.0", "lynse_tombstones 1.0"));
+            // The scrub after a start opens each collection in turn, and must close it again.
+            await().until(
+                            () ->
+                                    node.get("/metrics")
+                                            .text()
+                                            .contains("lynse_scrub_passes_total 1.0"));
             for (String route :
                     List.of(
                             "collections",
@@ -46,6 +52,7 @@ class IdleCollectionPollingIT {
 
             assertThat(node.get("/metrics").text())
                     .containsPattern("lynse_collections_open [0-2]\\.0")
+                    .contains("lynse_collections_unverified 0.0")
                     .contains("lynse_index_collections{state=\"none\"} 20.0");
         }
     }
