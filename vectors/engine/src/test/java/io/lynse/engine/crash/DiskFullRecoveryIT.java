@@ -199,8 +199,7 @@ class DiskFullRecoveryIT {
                     return true;
                 });
         CollectionId created = engine.create("created");
-        engine.engine().checkpoint();
-        assertThat(engine.engine().health().unavailableCollections()).hasSize(2);
+        failCheckpoint(2);
         assertThat(engine.engine().health().corruptCollections()).isEmpty();
 
         watcher.set(_ -> true);
@@ -232,13 +231,23 @@ class DiskFullRecoveryIT {
     /** Fills the disk and takes a checkpoint, whose writes to the given collections fail. */
     private void fillDisk(CollectionId... affected) {
         full = true;
-        engine.engine().checkpoint();
-        assertThat(engine.engine().health().unavailableCollections()).hasSize(affected.length);
+        failCheckpoint(affected.length);
         await().until(
                         () ->
                                 freeWhenFull > MIB
                                         || engine.engine().health().disk().level()
                                                 == DiskLevel.FULL);
+    }
+
+    /** While the disk reports free space, a periodic recovery can reopen the failed collections. */
+    private void failCheckpoint(int failedCollections) {
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> {
+                            engine.engine().checkpoint();
+                            assertThat(engine.engine().health().unavailableCollections())
+                                    .hasSize(failedCollections);
+                        });
     }
 
     private void assertRowCount(CollectionId id, long rows) {
