@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.engine.AttachmentChange;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.IndexMemory;
+import io.lynse.engine.StoredFiles;
 import io.lynse.engine.TestEngine;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.VectorField;
@@ -189,7 +190,7 @@ class FieldGraphIT {
                         true));
         assertThat(recall(this::gaussian, TOP)).isOne();
         await().until(() -> engine.engine().indexes().bytes() == 0);
-        assertThat(graphFiles()).isEmpty();
+        await().until(() -> graphFiles().isEmpty());
     }
 
     @Test
@@ -284,9 +285,7 @@ class FieldGraphIT {
     }
 
     private List<Path> graphFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.toString().endsWith(".graph")).toList();
-        }
+        return StoredFiles.list(directory.resolve("collections/" + id), ".*\\.graph");
     }
 
     private void create(
