@@ -79,12 +79,7 @@ print_summary() {
 trap print_summary EXIT
 
 # Repeats the failures at the end, because other modules and steps keep printing after them.
-print_failed_tests() {
-  local found
-  found=$(find . -path '*/target/*-reports/*.txt' -newermt "@$started_at" \
-    -exec grep -hA 3 -E '<<< (FAILURE|ERROR)!' {} + | cut -c 1-300 | head -n 120)
-  [ -z "$found" ] || printf '\nFailed tests:\n%s\n' "$found"
-}
+print_failed_tests() { .ci/reports.py failed "$started_at"; }
 
 # install_packages [COMMAND:PACKAGE]...: installs the missing Debian packages that both scripts need, and those given.
 install_packages() {

@@ -2,6 +2,7 @@
 """Reads the test reports that Maven has written below the current directory.
 
 Usage: reports.py slowest SINCE     prints the slowest classes
+       reports.py failed SINCE      prints a summary of each failed test
        reports.py timed-out SINCE   prints the failed integration test classes, if a second run of all of them is allowed
        reports.py coverage FILE     prints each module's coverage from a JaCoCo XML report
 Reports that are older than SINCE, a Unix time, are ignored.
@@ -15,6 +16,8 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 SLOWEST_COUNT = 20
+PRINTED_FAILURES_MAX = 10
+MESSAGE_CHARS_MAX = 1_000
 
 # More time-outs than this point to a fault of the product or the machine.
 RETRIED_CLASSES_MAX = 5
@@ -29,12 +32,14 @@ CONDITION_TIMEOUT = "org.awaitility.core.ConditionTimeoutException"
 WAITS_FOR_A_SERVER = {"awaitReady", "awaitServing"}
 ASSERTION = re.compile(r"AssertionError|org\.opentest4j\.")
 FIRST_OWN_METHOD = re.compile(r"^\s+at io\.lynse\.[\w.$]+\.([\w$]+)\(", re.MULTILINE)
+FRAME = re.compile(r"^\tat (.*)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Failure:
     exception: str
     trace: str
+    test: str = ""
 
 
 @dataclass(frozen=True)
@@ -63,10 +68,40 @@ def classes_to_retry(reports: list[ClassReport], failure_count: int) -> list[str
     return [report.name for report in failed]
 
 
+def shorten(text: str, chars_max: int) -> str:
+    """Joins the lines and omits the middle. AssertJ prints the actual value first, and the difference last."""
+    text = " ".join(text.split())
+    half = chars_max // 2
+    return text if len(text) <= chars_max else f"{text[:half]} [...] {text[-half:]}"
+
+
+def describe(class_name: str, failure: Failure) -> list[str]:
+    """Returns the test's name, the message, the innermost and outermost line of the test class, and the root cause."""
+    own = [frame for frame in FRAME.findall(failure.trace) if "io.lynse." in frame]
+    frames = [frame for frame in own if class_name in frame] or own
+    messages = [shorten(FRAME.split(part)[0], MESSAGE_CHARS_MAX) for part in failure.trace.split("\nCaused by: ")]
+    return [
+        shorten(f"{class_name} {failure.test}", MESSAGE_CHARS_MAX),
+        f"  {messages[0]}",
+        *(f"  at {frame}" for frame in dict.fromkeys(frames[:1] + frames[-1:])),
+        *(f"  caused by {cause}" for cause in messages[1:][-1:]),
+    ]
+
+
+def failure_summary(reports: list[ClassReport]) -> list[str]:
+    """Lists the first failure of every class first, so that a class with many failures hides no other class."""
+    failures = [(report.name, failure) for report in reports for failure in report.failures[:1]]
+    failures += [(report.name, failure) for report in reports for failure in report.failures[1:]]
+    lines = [line for name, failure in failures[:PRINTED_FAILURES_MAX] for line in describe(name, failure)]
+    if len(failures) > PRINTED_FAILURES_MAX:
+        lines.append(f"and {len(failures) - PRINTED_FAILURES_MAX} more")
+    return lines
+
+
 def parse_report(xml: bytes) -> ClassReport:
     suite = ElementTree.fromstring(xml)
     failures = tuple(
-        Failure(result.get("type", ""), result.text or "")
+        Failure(result.get("type", ""), result.text or "", case.get("name", ""))
         for case in suite.iter("testcase")
         for result in case
         if result.tag in ("failure", "error")
@@ -92,6 +127,11 @@ def print_slowest(since: float) -> None:
         print(f"\n{'slowest test classes':<70} {'seconds':>9}")
     for report in sorted(reports, key=lambda report: -report.seconds)[:SLOWEST_COUNT]:
         print(f"{report.name.removeprefix('io.lynse.'):<70} {report.seconds:>9.0f}")
+
+
+def print_failed(since: float) -> None:
+    if lines := failure_summary([parse_report(xml) for xml in read_files("*-reports/TEST-*.xml", since)]):
+        print("\nFailed tests:", *lines, sep="\n")
 
 
 def print_timed_out(since: float) -> None:
@@ -130,6 +170,8 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["slowest", start]:
             print_slowest(float(start))
+        case ["failed", start]:
+            print_failed(float(start))
         case ["timed-out", start]:
             print_timed_out(float(start))
         case ["coverage", path]:

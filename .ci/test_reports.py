@@ -7,6 +7,7 @@ from reports import (
     classes_to_retry,
     count_failures,
     coverage_table,
+    failure_summary,
     is_timeout,
     parse_report,
 )
@@ -18,6 +19,27 @@ LOST_ROW = Failure("org.opentest4j.AssertionFailedError", "org.opentest4j.Assert
 def wait_in(method: str, cause: str = "") -> Failure:
     frames = ["org.awaitility.core.ConditionFactory.until", method, "io.lynse.testkit.process.Node.awaitReady"]
     return Failure(CONDITION_TIMEOUT, "".join(f"\tat {frame}(A.java:1)\n" for frame in frames) + cause)
+
+
+class FailureSummaryTest(unittest.TestCase):
+    def test_a_long_message_keeps_its_start_its_end_and_the_line_of_the_test(self) -> None:
+        message = "java.lang.AssertionError: \n\nExpecting actual:\n" + "  row,\n" * 10_000 + "but could not find:\n  [7]\n"
+        frames = ["org.assertj.Fail.fail(Fail.java:1)", "io.lynse.Rows.check(Rows.java:2)", "io.lynse.AIT.reads(AIT.java:3)"]
+        failure = Failure("java.lang.AssertionError", message + "".join(f"\tat {frame}\n" for frame in frames), "reads")
+        name, text, line = failure_summary([ClassReport("io.lynse.AIT", 1, (failure,))])
+        self.assertEqual(name, "io.lynse.AIT reads")
+        self.assertRegex(text, r"Expecting actual: row,.*but could not find: \[7]$")
+        self.assertLess(len(text), 1_100)
+        self.assertEqual(line, "  at io.lynse.AIT.reads(AIT.java:3)")
+
+    def test_the_root_cause_is_shown(self) -> None:
+        failure = wait_in("io.lynse.AIT.reads", "Caused by: wrapper\n\tat A.b(A.java:1)\nCaused by: disk full\n\tat A.c(A.java:2)")
+        self.assertEqual(failure_summary([ClassReport("io.lynse.AIT", 1, (failure,))])[-1], "  caused by disk full")
+
+    def test_many_failures_of_one_class_hide_no_other_class(self) -> None:
+        lines = failure_summary([ClassReport("A", 1, (LOST_ROW,) * 99), ClassReport("B", 1, (LOST_ROW,))])
+        self.assertIn("B", lines)
+        self.assertEqual(lines[-1], "and 90 more")
 
 
 class RetryTest(unittest.TestCase):
