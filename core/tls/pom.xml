@@ -10,6 +10,10 @@
   </parent>
   <artifactId>lynse-tls</artifactId>
   <description>TLS and mutual TLS for the HTTP and gRPC ports, with certificate reloading</description>
+  <properties>
+    <!-- By default, a key store hashes its password 10,000 times for each access to a key, which is slow without C2. -->
+    <lynse.test.jvm>${lynse.jvm} -Dkeystore.pkcs12.keyPbeIterationCount=1</lynse.test.jvm>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-config</artifactId></dependency>

@@ -55,6 +55,8 @@ class PemFilesIT {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC"));
+        for (String use : List.of("keyPbe", "certPbe", "mac"))
+            command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
         command.addAll(List.of("-alias", name, "-dname", "CN=" + name));
         command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
         command.addAll(List.of(options));
