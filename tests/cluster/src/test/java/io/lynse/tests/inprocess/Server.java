@@ -152,6 +152,8 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
 
     public static Server equalNode(
             Path config, Path directory, String host, int port, Map<String, ?> properties) {
+        var settings = new HashMap<String, Object>(properties);
+        settings.put("lynse.warm-up", false);
         var started = new AtomicReference<ConfigurableApplicationContext>();
         var listener =
                 new SpringApplicationRunListener() {
@@ -159,7 +161,7 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                     public void contextPrepared(ConfigurableApplicationContext context) {
                         context.getEnvironment()
                                 .getPropertySources()
-                                .addFirst(new MapPropertySource("test", Map.copyOf(properties)));
+                                .addFirst(new MapPropertySource("test", settings));
                         started.set(context);
                         LOGGING_SETUP.unlock();
                     }
