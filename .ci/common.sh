@@ -142,14 +142,16 @@ run_failsafe() { # PROFILE
 
 # The cluster tests mostly wait for elections and timeouts, and the other modules' tests mostly compute. Maven would start
 # the cluster tests last, because their module depends on the others. So they get a second Maven process.
+# That process also tests tests/simulation and tests/repository, so that both end at about the same time.
 run_second_tier() { # OPTION...
   local log=target/cluster-tests.log forks=${LYNSE_TEST_FORKS:-2} status=0
+  local modules=tests/simulation,tests/cluster,tests/repository # their profile "integration" overrides -DskipITs
   delete_results
   mkdir -p target
-  echo "The cluster tests write to $log, which is printed at the end of this step."
+  echo "The tests of $modules write to $log, which is printed at the end of this step."
   # The pipe carries no data. Unlike a background job, both of its sides stop at Ctrl-C.
-  LYNSE_TEST_FORKS=$((forks + 1)) integration_tests -Pintegration -DskipITs -pl tests/cluster -am "$@" >"$log" 2>&1 |
-    integration_tests -Pintegration --threads=1 -pl '!tests/cluster' "$@" || status=1
+  LYNSE_TEST_FORKS=$((forks + 1)) integration_tests -Pintegration --threads=1 -DskipITs -pl "$modules" -am "$@" >"$log" 2>&1 |
+    integration_tests -Pintegration --threads=1 -pl "!${modules//,/,!}" "$@" || status=1
   cat "$log"
   [ $status -eq 0 ] && check_results -Pintegration
 }

@@ -58,7 +58,7 @@
         <lynse.test.forks>2</lynse.test.forks>
       </properties>
     </profile>
-    <!-- With -DskipITs, this profile runs the integration tests of this module alone, beside those of the others. -->
+    <!-- The second Maven process of tier 2 tests only the modules that ignore -DskipITs. See .ci/common.sh. -->
     <profile>
       <id>integration</id>
       <build>
