@@ -712,12 +712,22 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Returns whether a merge, an index or the verification is unfinished, or an index has a
-     * problem.
+     * Returns whether a merge, an index or the verification is unfinished. An index with a problem
+     * counts only during an attempt, because the problem may last.
      */
     boolean isIndexing() {
         try (ReadView view = view()) {
-            return isVerifying() || hasPendingIndexWork() || !status(view).isSettled();
+            if (isVerifying() || hasPendingIndexWork()) return true;
+            CollectionStatus status = status(view);
+            return !status.isSettled() && !status.hasProblem();
+        } catch (IOException | RuntimeException | InternalError unavailable) {
+            return false; // The next read or summary reports the failure.
+        }
+    }
+
+    boolean hasIndexProblem() {
+        try (ReadView view = view()) {
+            return status(view).hasProblem();
         } catch (IOException | RuntimeException | InternalError unavailable) {
             return false; // The next read or summary reports the failure.
         }

@@ -81,7 +81,7 @@ final class CollectionIndex {
     }
 
     boolean hasPendingWork() {
-        return state.phase() == IndexState.Phase.BUILDING
+        return (state.phase() == IndexState.Phase.BUILDING && graphState().problem() == null)
                 || merges.isMerging()
                 || codes.hasWaiters()
                 || files.indexes().hasPendingWork();

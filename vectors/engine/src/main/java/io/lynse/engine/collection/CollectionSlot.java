@@ -448,6 +448,14 @@ final class CollectionSlot {
         return state instanceof Open(Collection collection) && collection.isIndexing();
     }
 
+    boolean hasIndexProblem() {
+        return switch (state) {
+            case Open(Collection collection) -> collection.hasIndexProblem();
+            case Closed(var closed) -> closed.status().hasProblem();
+            case Failed _, Absent _ -> false;
+        };
+    }
+
     Activity activity() {
         if (leases.get() > 0
                 || awaitsReplay

@@ -22,6 +22,10 @@ public record CollectionStatus(
                 state.phase() == IndexState.Phase.NONE ? 0 : progress.unlinked());
     }
 
+    boolean hasProblem() {
+        return state.problem() != null || progress.problem() != null;
+    }
+
     boolean isSettled() {
         return isSettled(state) && isSettled(progress) && !lacksFieldIndexes;
     }

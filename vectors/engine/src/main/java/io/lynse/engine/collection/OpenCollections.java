@@ -64,12 +64,18 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     /** A full disk discards a request for a checkpoint. */
     private static final Duration COMMIT_RETRY = Duration.ofSeconds(30);
 
+    private static final Duration INDEX_RETRY_PAUSE = Duration.ofSeconds(10);
+
     private record Dropped(Lsn created, Lsn lsn, Path directory) {}
 
     private final Path root;
     private final CollectionEnvironment environment;
     private final SummaryFile summaryFile;
     private final ReopenQueue reopenQueue;
+
+    /** Collections with an index problem may return indefinitely, and must not delay other work. */
+    private final ReopenQueue retryQueue;
+
     private final SlotEvents events = new SlotEvents();
     private final Consumer<CollectionId> onAssignment = this::onAssignment;
     private final Map<CollectionId, CollectionSlot> slots = new ConcurrentHashMap<>();
@@ -89,7 +95,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         this.environment = environment;
         root = environment.root();
         summaryFile = new SummaryFile(root);
-        reopenQueue = new ReopenQueue(environment.limit());
+        reopenQueue = new ReopenQueue(environment.limit(), Duration.ZERO);
+        retryQueue = new ReopenQueue(environment.limit(), INDEX_RETRY_PAUSE);
         environment.declarations().addListener(onAssignment);
     }
 
@@ -124,6 +131,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         started = true;
         allOpen().forEach(environment::startBackgroundWork);
         reopenQueue.start();
+        retryQueue.start();
     }
 
     /** Adds an empty collection. */
@@ -574,6 +582,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         closed = true; // Set this first, so that a concurrent lookup does not report NotFound.
         environment.declarations().removeListener(onAssignment);
         reopenQueue.close();
+        retryQueue.close();
         environment.verifications().close();
         slots.values().forEach(CollectionSlot::remove);
         slots.clear();
@@ -612,7 +621,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                 }
                 case Closed(var summary) -> {
                     active.remove(slot);
-                    if (!summary.status().isSettled()) reopenQueue.add(slot);
+                    if (summary.status().hasProblem()) retryQueue.add(slot);
+                    else if (!summary.status().isSettled()) reopenQueue.add(slot);
                 }
                 case CollectionSlot.Failed _ -> {}
                 case CollectionSlot.Absent _ -> {

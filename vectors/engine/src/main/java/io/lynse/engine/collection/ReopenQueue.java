@@ -14,11 +14,13 @@ import java.util.LinkedHashSet;
  */
 final class ReopenQueue implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** A collection under steady writes is never idle, and must not block the queue. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     private final OpenCollectionLimit limit;
+    private final Duration problemPause;
     private final TaskGroup tasks;
 
     @GuardedBy("this")
@@ -27,8 +29,12 @@ final class ReopenQueue implements AutoCloseable {
     @GuardedBy("this")
     private boolean isAsleep; // Also false before the start.
 
-    ReopenQueue(OpenCollectionLimit limit) {
+    /**
+     * @param problemPause the pause after each collection whose work ends with an index problem
+     */
+    ReopenQueue(OpenCollectionLimit limit, Duration problemPause) {
         this.limit = limit;
+        this.problemPause = problemPause;
         tasks = limit.newTasks();
     }
 
@@ -60,9 +66,10 @@ final class ReopenQueue implements AutoCloseable {
                 () -> {
                     if (limit.isCrowded() || (slot.isIndexing() && !deadline.passed()))
                         awaitWork(slot, deadline);
+                    else if (slot.hasIndexProblem()) tasks.schedule(this::start, problemPause);
                     else start();
                 },
-                POLL_INTERVAL);
+                deadline.passed() ? SLOW_POLL_INTERVAL : POLL_INTERVAL);
     }
 
     @Override
