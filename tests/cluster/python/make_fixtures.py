@@ -6,8 +6,8 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
-multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip or finalized-cluster.zip. The default
-is all of them.
+multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip or
+many-collections.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -1697,6 +1697,41 @@ def make_finalized_cluster(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"host": HOST, "port": port, "exchanges": exchanges, **recorded})
 
 
+def make_many_collections(servers: Servers, archive: Path) -> None:
+    """One stopped equal node with summaries. Its directory, its restore point and its backup have the same rows."""
+    port, folder = EQUAL_NODE_PORTS["node-1"], servers.folder
+    write_single_node_cluster(folder, groups=1)
+    servers.launch(port, "server", "--config", "node-1.yaml", "--storage-object-store-dir", "store",
+                   "--storage-upload-interval", "1h")
+    servers.await_ready()
+    wait_until("the node leads", lambda: call(port, "/create_database", {"database_name": DATABASE}))
+    exchanges = []
+    for number in range(16):  # A replica with more than 16 collections saves their summaries.
+        small = Collection(port, f"small{number}")
+        small.create("float16" if number % 2 else "float32")
+        small.write("/add", mixed_ids(0, 5))
+        small.delete([2])
+        exchanges += [each for each in small.record() if number < 2 or each["path"] != "/search"]
+    indexed, ids = Collection(port, "indexed"), list(range(70))  # An index file needs 1 MiB of fields.
+    indexed.call("/required_collection", dim=DIMENSION,
+                 properties={"lynse.index.n": "value", "lynse.bm25.main": "title"})
+    indexed.call("/add", ids=ids, vectors=[indexed.vector() for _ in ids],
+                 fields=[{"n": n, "title": f"word{n}", "padding": "-" * 16_000} for n in ids])
+    indexed.call("/flush")
+    wait_until("the index file exists", lambda: any(folder.glob("node-1/**/*.index")))
+    exchanges += [exchange(port, "/query", indexed.request(where="n >= 60")),
+                  exchange(port, "/bm25_search", indexed.request(text="word7", text_fields=["title"])),
+                  exchange(port, "/query_vectors", indexed.request()),
+                  exchange(port, "/show_collections", {"database_name": DATABASE})]
+    job = {"job": call(port, "/cluster/backup/create", {"name": "released"})["job"]}
+    wait_until("the backup exists", lambda: call(port, "/cluster/backup/progress", job)["state"] == "done")
+    servers.stop()
+    for pattern in ("node-1/**/summaries", "node-1/**/*.cfs", "store/*/images/*"):
+        require(any(folder.glob(pattern)), f"no file matches {pattern}")
+    times = {str(path.relative_to(folder)): path.stat().st_mtime_ns for path in sorted(lucene_commits(folder))}
+    write_archive(folder, archive, {"host": HOST, "port": port, "exchanges": exchanges, "modified_nanos": times})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1708,7 +1743,7 @@ def main() -> None:
               "loki-pushes.zip": make_loki_pushes, "resharding.zip": make_resharding, "loads.zip": make_loads,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster,
               "removals.zip": make_removals, "erasures.zip": make_erasures,
-              "finalized-cluster.zip": make_finalized_cluster}
+              "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -97,6 +97,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a cluster with drop records and routing by labels. */
     static final List<String> FINALIZED_CLUSTER_VERSIONS = List.of("v18");
 
+    /** The format versions that have collection summaries, and compressed manifests and images. */
+    static final List<String> MANY_COLLECTION_VERSIONS = List.of("v19");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
