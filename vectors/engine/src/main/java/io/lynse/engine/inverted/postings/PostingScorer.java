@@ -111,6 +111,9 @@ public final class PostingScorer {
         private final long[] positions;
         private final long[] ends;
         private final double[] weights;
+
+        // The row at each probed term's position, so that earlier rows need no read of the index.
+        private final int[] nextRows;
         // The most that the terms from i onward can add to a score.
         private final double[] remaining;
         // The number of leading terms whose postings are traversed.
@@ -136,6 +139,7 @@ public final class PostingScorer {
             positions = new long[essential];
             ends = new long[essential];
             weights = new double[essential];
+            nextRows = new int[essential];
             remaining = new double[essential + 1];
             for (int i = essential - 1; i >= 0; i--) {
                 Term term = heaviestFirst.get(i);
@@ -229,10 +233,8 @@ public final class PostingScorer {
             boolean sharesTerm = essential > 0;
             timer.spend(positions.length - essential);
             for (int term = essential; term < positions.length; term++) {
-                long position = index.advance(positions[term], ends[term], row);
-                positions[term] = position;
-                if (position < ends[term] && index.row(position) == row) {
-                    sum += formula.score(weights[term], row, index.value(position));
+                if (nextRows[term] <= row && seek(term, row) == row) {
+                    sum += formula.score(weights[term], row, index.value(positions[term]));
                     sharesTerm = true;
                 }
                 if (sum + remaining[term + 1] < cutoff) return;
@@ -242,6 +244,14 @@ public final class PostingScorer {
             if (score == 0 && !keepsZeroScores) return;
             ranking.offer(index.firstRow() + row, score);
             updateCutoff();
+        }
+
+        /** Moves a term to its first posting at or after a row, and returns that posting's row. */
+        private int seek(int term, int row) {
+            long position = index.advance(positions[term], ends[term], row);
+            positions[term] = position;
+            nextRows[term] = position < ends[term] ? index.row(position) : Integer.MAX_VALUE;
+            return nextRows[term];
         }
 
         /** Adds the term scores in the order of the query, because the order affects rounding. */
