@@ -8,6 +8,7 @@ import io.lynse.engine.inverted.field.ElementPath;
 import io.lynse.engine.inverted.field.ValueIndex;
 import io.lynse.engine.inverted.field.ValueIndexKey;
 import io.lynse.engine.inverted.postings.InvertedIndex;
+import io.lynse.engine.inverted.postings.PostingBuffer;
 import io.lynse.engine.inverted.postings.TermCounter;
 import io.lynse.engine.row.RowKey;
 import io.lynse.engine.segment.PartRows;
@@ -111,11 +112,12 @@ public final class ValueReader {
         long boundary = postings.start(boundaryTerm(index, order));
         int step = order.descending() ? -1 : 1;
         long skipsLeft = part.postingBudget();
+        var buffer = new PostingBuffer(postings);
         for (long at = order.descending() ? boundary - 1 : boundary;
                 at >= 0 && at < end;
                 at += step) {
             deadlineChecker.spend(1);
-            if (!part.includes(postings.row(at))) {
+            if (!part.includes(buffer.row(at))) {
                 if (--skipsLeft < 0) return false;
                 continue;
             }
@@ -128,7 +130,7 @@ public final class ValueReader {
             if (to - from > skipsLeft) return false;
             for (long tie = from; tie < to; tie++) {
                 deadlineChecker.spend(ROW_STEPS);
-                int row = postings.row(tie);
+                int row = buffer.row(tie);
                 if (part.includes(row)) first.offer(rows, row, value);
             }
             at = order.descending() ? from : to - 1;
