@@ -61,6 +61,9 @@ class VectorIndexFilesIT {
                         EngineSettings.builder(directory)
                                 .quantization(
                                         new QuantizationSettings(ROWS / 2, 64 << 20, Duration.ZERO))
+                                // A background scrub would replace files while a test corrupts
+                                // them.
+                                .scrubBytesPerSecond(0)
                                 .build());
         id = test.create("c");
         var random = new Random(1);
