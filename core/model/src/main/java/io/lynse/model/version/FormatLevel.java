@@ -44,10 +44,11 @@ public enum FormatLevel {
     /** This level also adds generation tokens. */
     DATA_SAFETY(13, "0.6.0", "drop records and the erasure of rows"),
     LOG_LAYOUT(14, "0.6.0", "log segments clustered by label set, and incremental stream commits"),
-    MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections");
+    MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections"),
+    BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = MANY_COLLECTIONS;
+    public static final FormatLevel CURRENT = BLOCK_SUMMARIES;
 
     private final int number;
     private final String release;
