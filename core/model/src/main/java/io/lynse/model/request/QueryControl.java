@@ -30,6 +30,7 @@ public final class QueryControl implements MemoryHolder {
     private final String owner;
     private volatile @Nullable LynseError reason;
     private volatile UnindexedScans scans = UnindexedScans.NONE;
+    private volatile StoreReads storeReads = StoreReads.NONE;
     private volatile @Nullable SearchProfile profile;
 
     /** Creates the control of a query without an owner. */
@@ -142,6 +143,18 @@ public final class QueryControl implements MemoryHolder {
 
     public UnindexedScans unindexedScans() {
         return scans;
+    }
+
+    /** Records reads from the object store, on this process or on a shard. */
+    public void addStoreReads(StoreReads added) {
+        if (this == NONE) return;
+        synchronized (this) {
+            storeReads = storeReads.plus(added);
+        }
+    }
+
+    public StoreReads storeReads() {
+        return storeReads;
     }
 
     /** Makes the query record its plan. Call this before the query starts. */
