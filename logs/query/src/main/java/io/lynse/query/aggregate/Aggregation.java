@@ -9,6 +9,7 @@ import io.lynse.query.expression.WildcardPattern;
 import io.lynse.query.syntax.AggregateCall;
 import io.lynse.query.syntax.Expr;
 import io.lynse.query.syntax.Span;
+import io.lynse.query.syntax.TimeExpression;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -86,7 +86,10 @@ public final class Aggregation {
     private final boolean needsTime;
     private @Nullable SeriesLimit seriesLimit;
     private Map<String, DerivedKey> derivedKeys = Map.of();
-    private @Nullable LongUnaryOperator firstKeyOfTime;
+    private @Nullable Panes panes;
+
+    /** Not null if the first key is the start of an absolute pane, instead of a pane's number. */
+    private Panes.@Nullable Grid absolutePanes;
 
     private Aggregation(
             List<String> keys,
@@ -201,18 +204,53 @@ public final class Aggregation {
     }
 
     /**
-     * Returns an aggregation whose first key is known to be a function of the event's time. The
-     * function must never decrease. A page of groups then reads only the chunks of its times.
+     * Returns an aggregation whose first key is the pane of the event's time, as a number or as a
+     * time bucket. A page of groups then reads only the chunks of its times.
      */
-    public Aggregation withFirstKeyOfTime(LongUnaryOperator function) {
+    public Aggregation withPanes(Panes keyPanes) {
         var timed = new Aggregation(keys, span, top, calls);
-        timed.firstKeyOfTime = function;
+        timed.derivedKeys = derivedKeys;
+        timed.panes = keyPanes;
         return timed;
+    }
+
+    /**
+     * Returns the form of this aggregation whose groups a query with another time range can reuse.
+     */
+    public Aggregation withAbsolutePanes() {
+        if (panes == null || isTimechart()) return this;
+        Aggregation absolute = withPanes(panes);
+        absolute.absolutePanes = panes.grid();
+        return absolute;
+    }
+
+    /** Returns null unless the first key divides the time range into several panes. */
+    public Panes.@Nullable Grid paneGrid() {
+        return panes == null ? null : panes.grid();
+    }
+
+    /**
+     * Converts the keys of a group of {@link #withAbsolutePanes} to keys of this aggregation.
+     * Returns false if the group's pane has no time in the inclusive range.
+     */
+    boolean convertPane(List<@Nullable Object> keyValues, long minNanos, long maxNanos) {
+        if (panes == null) return true;
+        Panes.Grid grid = panes.grid();
+        long timeNanos = minNanos;
+        if (grid != null) {
+            Object start = Objects.requireNonNull(keyValues.getFirst());
+            timeNanos =
+                    start instanceof Instant bucket ? TimeExpression.nanos(bucket) : (Long) start;
+            if (timeNanos < grid.startOf(minNanos) || timeNanos > maxNanos) return false;
+        }
+        keyValues.set(0, firstKeyAt(timeNanos));
+        return true;
     }
 
     /** Returns the first key of an event, or null if its time does not determine the key. */
     @Nullable Object firstKeyAt(long timeNanos) {
-        if (firstKeyOfTime != null) return firstKeyOfTime.applyAsLong(timeNanos);
+        if (absolutePanes != null) return absolutePanes.startOf(timeNanos);
+        if (panes != null && !isTimechart()) return panes.paneOrder(timeNanos);
         return isTimechart() ? bucketStart(Values.instant(timeNanos)) : null;
     }
 
@@ -272,6 +310,8 @@ public final class Aggregation {
             DerivedKey derived = derivedKey(key);
             values.add(derived == null ? row.get(key) : derived.valueOf(row));
         }
+        if (absolutePanes != null)
+            values.set(0, absolutePanes.startOf(row.reader().timesNanos()[row.position()]));
         if (isTimechart()) {
             values.set(0, bucketStart(Values.time(values.getFirst())));
             if (values.getFirst() == null) return null;

@@ -99,6 +99,14 @@ public final class ChunkAggregator {
         return true;
     }
 
+    /**
+     * Returns whether the events between two inclusive times share their pane or time bucket, if
+     * any.
+     */
+    public boolean isInOnePane(long minNanos, long maxNanos) {
+        return Objects.equals(aggregation.firstKeyAt(minNanos), aggregation.firstKeyAt(maxNanos));
+    }
+
     /** Returns true only if the page has no group for the events between two inclusive times. */
     public boolean excludesTimes(long minNanos, long maxNanos) {
         return table.excludesTimes(minNanos, maxNanos)

@@ -79,6 +79,10 @@ public final class GroupTable {
         groupsById = new GroupsById(memory);
     }
 
+    public long heapBytes() {
+        return memory.usedBytes();
+    }
+
     /** Returns the number of groups. */
     public int size() {
         return groups.size();
@@ -321,10 +325,22 @@ public final class GroupTable {
 
     /** Merges the partial states that {@link #drainTo} wrote. */
     public void merge(ValueInput in) {
+        merge(in, _ -> true);
+    }
+
+    /**
+     * Merges the states of {@link Aggregation#withAbsolutePanes}, except for the panes outside an
+     * inclusive range.
+     */
+    public void mergePanes(ValueInput in, long minNanos, long maxNanos) {
+        merge(in, keyValues -> aggregation.convertPane(keyValues, minNanos, maxNanos));
+    }
+
+    private void merge(ValueInput in, Predicate<List<@Nullable Object>> accepts) {
         for (int left = in.readCount(); left > 0; left--) {
             budget.checkDeadline(left);
             List<@Nullable Object> keyValues = in.readValues();
-            GroupState group = groupInPage(keyValues);
+            GroupState group = accepts.test(keyValues) ? groupInPage(keyValues) : null;
             // Only an accumulator can find the end of its encoding.
             if (group == null) group = newState(keyValues, TableMemory.uncounted());
             group.rows += in.readLong();

@@ -135,11 +135,11 @@ public final class RangeScan {
                         buckets != null
                                 ? range.selection().filters()
                                 : optimizedSelection().stages(new SampleOutput()));
-        Aggregation aggregation =
+        Aggregation grouped =
                 buckets != null
                         ? countByLabels(buckets, calls)
-                        : Aggregation.of(List.of(PANE, SERIES), calls)
-                                .withFirstKeyOfTime(windows::paneOrder);
+                        : Aggregation.of(List.of(PANE, SERIES), calls);
+        Aggregation aggregation = grouped.withPanes(windows);
         stages.add((AggregateStage) () -> aggregation);
         return stages;
     }

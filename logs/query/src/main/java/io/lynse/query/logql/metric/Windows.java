@@ -1,5 +1,6 @@
 package io.lynse.query.logql.metric;
 
+import io.lynse.query.aggregate.Panes;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.syntax.Span;
 
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param fromNanos the first time in the first window
  * @param toNanos the first time after the last window
  */
-record Windows(long fromNanos, long toNanos, long rangeNanos, long stepNanos, int count) {
+record Windows(long fromNanos, long toNanos, long rangeNanos, long stepNanos, int count)
+        implements Panes {
     static final long NO_PANE = -1;
 
     static Windows of(Steps steps, long rangeNanos, long offsetNanos) {
@@ -50,8 +52,16 @@ record Windows(long fromNanos, long toNanos, long rangeNanos, long stepNanos, in
     }
 
     /** Equals {@link #paneOf} within windows, and never decreases between them. */
-    long paneOrder(long timeNanos) {
+    @Override
+    public long paneOrder(long timeNanos) {
         return firstWindowAt(timeNanos) * count + lastWindowAt(timeNanos);
+    }
+
+    @Override
+    public @Nullable Grid grid() {
+        if (count == 1) return null;
+        return new Grid(
+                stepNanos, Math.floorMod(fromNanos, stepNanos), Math.floorMod(toNanos, stepNanos));
     }
 
     private long firstWindowAt(long timeNanos) {
