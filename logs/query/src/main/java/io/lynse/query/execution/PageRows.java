@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.EventChunk;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
@@ -69,7 +70,12 @@ final class PageRows {
      * Returns the first selected rows that fit into the page, and at least one if any is selected.
      */
     List<byte[]> read(ScanThreads threads) {
-        threads.forEach(unread, budget, () -> this::readChunk);
+        var tasks = new ArrayList<ScanTask<PageRows>>();
+for (List<Integer> indexes : unread) {
+    EventChunk chunk = selected.get(indexes.getFirst()).source().chunk();
+    tasks.add(new ScanTask<>(List.of(chunk), _ -> readChunk(indexes)));
+}
+new ChunkReadAhead(/* mayStopEarly= */ false, null, _ -> true).run(tasks, new ScanWorkers<>(threads, budget, () -> this));
         return IntStream.range(0, rowCount)
                 .mapToObj(index -> Objects.requireNonNull(encoded.get(index)))
                 .toList();

@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import java.util.Comparator;
 import io.lynse.query.aggregate.GroupValues;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -29,14 +30,14 @@ import java.util.function.Predicate;
  *
  * <p>If the order follows the rank (the time or the sequence number), chunks are visited by their
  * first rank. Once the page is full, the remaining chunks are only counted, or skipped. The {@link
- * ChunkQueue} does not open a segment that is skipped.
+ * ChunkScan} does not open a segment that is skipped.
  */
-final class PageScan {
+final class PageScan implements ScanVisitor<PageScan> {
     /** The candidates that a thread collects before it takes the lock of the page. */
     private static final int BATCH_ROWS = 256;
 
     private final EventSelection selection;
-    private final LabelPruning labels;
+    
     private final ShardStep.Scan scan;
     private final RowOrder order;
     private final EventRange range;
@@ -65,7 +66,7 @@ final class PageScan {
             boolean allowsPartial,
             QueryBudget budget) {
         this.selection = plan.selection();
-        labels = selection.newLabelPruning();
+        
         this.scan = (ShardStep.Scan) plan.shardStep();
         this.order = scan.order();
         this.range = range;
@@ -83,15 +84,7 @@ final class PageScan {
 
     /** Returns the encoded page. */
     byte[] run(EventView view, Predicate<String> streams, ScanThreads threads) {
-        var queue = new ChunkQueue(view, streams, range, this::compare);
-        boolean readsAll = direction == 0 || (countMax == Long.MAX_VALUE && !selection.keepsAll());
-        while (!queue.isEmpty()) {
-            List<StreamChunk> chunks =
-                    threads.call(
-                            budget,
-                            () -> queue.next(readsAll, this::trySkipNode, this::trySkipChunk));
-            threads.<StreamChunk>forEach(chunks, budget, () -> this::visit);
-        }
+        new ChunkScan<>(view, streams, range, selection, this).run(threads, budget);
         PageRows page = threads.call(budget, this::startPage);
         List<byte[]> rows = page.read(threads);
         boolean hasMore =
@@ -101,14 +94,22 @@ final class PageScan {
                 rows);
     }
 
-    /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
-    private int compare(Extent left, Extent right) {
+    @Override
+public PageScan newWorker() { return this; }
+
+@Override
+public boolean mayStopEarly() {
+    return direction != 0 && (countMax < Long.MAX_VALUE || selection.keepsAll());
+}
+
+/** Without a direction, chunks are visited as they are stored, which suits remote reads. */
+    @Override public int compare(Extent left, Extent right) {
         int byRank = direction * Long.compare(firstRank(left), firstRank(right));
         return byRank != 0 ? byRank : Long.compare(left.firstSequence(), right.firstSequence());
     }
 
     /** Returns true, and counts the node's events, if the page needs none of its chunks. */
-    private boolean trySkipNode(ChunkTree node) {
+    @Override public boolean trySkip(String stream, ChunkTree node) {
         Extent extent = node.extent();
         if (isBeforePage(extent)) return true;
         if (mayAddRows(extent)) return false;
@@ -124,13 +125,33 @@ final class PageScan {
         return true;
     }
 
-    /** Probing a filter in memory costs less than sorting the chunk and passing it to a thread. */
-    private boolean trySkipChunk(EventChunk chunk) {
-        if (isBeforePage(Extent.of(chunk))) return true;
-        if (!selection.rulesOutInMemory(chunk) || !range.contains(chunk)) return false;
-        if (after == null) scanned.addAndGet(chunk.size());
-        return true;
-    }
+    @Override
+public void onPruned(String stream, ChunkTree node, long events) {
+    if (after == null) scanned.addAndGet(events);
+}
+
+@Override
+public List<ScanTask<PageScan>> plan(PageScan worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
+    var ordered = new ArrayList<>(chunks);
+    ordered.removeIf(chunk -> isBeforePage(Extent.of(chunk)));
+    if (direction != 0) ordered.sort(Comparator.comparing(Extent::of, this::compare));
+    var tasks = new ArrayList<ScanTask<PageScan>>();
+    for (EventChunk chunk : ordered) tasks.add(new ScanTask<>(List.of(chunk), _ -> visit(new StreamChunk(stream, chunk))));
+    return tasks;
+}
+
+@Override
+public boolean needs(List<EventChunk> chunks) {
+    EventChunk chunk = chunks.getFirst();
+    return opens(chunk, mayAddRows(Extent.of(chunk)), matches.get() < countMax);
+}
+
+private boolean opens(EventChunk chunk, boolean collects, boolean counts) {
+    if (collects) return true;
+    if (after != null) return false;
+    // A remote chunk is not fetched only for the number of scanned events.
+    return range.contains(chunk) ? counts && !selection.keepsAll() : counts || size.rowsMax() == 0 || chunk.remote() == null;
+}
 
     private boolean isBeforePage(Extent extent) {
         return after != null && precedes(lastRank(extent), after.rank());
@@ -154,14 +175,12 @@ final class PageScan {
         EventChunk chunk = source.chunk();
         boolean collects = mayAddRows(Extent.of(chunk));
         boolean counts = matches.get() < countMax;
-        if (!collects && after != null) return;
-        if (!collects && range.contains(chunk) && (!counts || selection.keepsAll())) {
+        if (!opens(chunk, collects, counts)) { if (after != null || !range.contains(chunk)) return;
             scanned.addAndGet(chunk.size());
             if (counts) matches.addAndGet(chunk.size());
             return;
         }
-        if (labels.rulesOut(source.stream(), chunk)
-                || (range.contains(chunk) && selection.rulesOut(chunk))) {
+        if (range.contains(chunk) && selection.rulesOut(chunk)) {
             if (after == null) scanned.addAndGet(chunk.size());
             return;
         }

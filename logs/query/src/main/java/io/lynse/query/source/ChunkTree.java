@@ -1,5 +1,7 @@
 package io.lynse.query.source;
 
+import org.jspecify.annotations.Nullable;
+import java.util.OptionalLong;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +13,7 @@ import java.util.function.Supplier;
  * closed.
  */
 public sealed interface ChunkTree {
-    /** How many indexes a request downloads at the same time. */
-    int PARALLEL_LISTINGS = 16;
+    
 
     Extent extent();
 
@@ -50,53 +51,53 @@ public sealed interface ChunkTree {
         }
     }
 
+
     /**
-     * One or more blocks.
+     * Several blocks.
      *
      * @param children does no I/O
      */
     record Branch(Extent extent, Supplier<List<ChunkTree>> children) implements ChunkTree {}
 
     /**
+     * One block.
+     *
+     * @param contentHash a hash of the visible events; empty while the block is open or has a memtable
+     * @param hasDeletions whether the files and the index still include deleted events
+     * @param index null if the block has no summary
+     * @param children returns the leaves, and does no I/O
+     */
+    record Block(Extent extent, OptionalLong contentHash, boolean hasDeletions, @Nullable BlockIndex index, Supplier<List<ChunkTree>> children) implements ChunkTree {}
+
+    /**
      * A segment or a memtable.
      *
-     * @param startListing starts the download of a remote index, and does not block
+     * @param contentHash changes whenever the visible events change; empty for a memtable
+     * @param hasDeletions whether the file still includes deleted events
+     * @param startListing starts to read the chunk index, and does not block. The wait throws
+     *     Unavailable if the index is corrupt or unreadable.
      */
-    record Leaf(Extent extent, Supplier<Listing> startListing) implements ChunkTree {}
-
-    /** A started read of a chunk index. */
-    interface Listing {
-        /** Returns the chunks. Throws Unavailable if the index is corrupt or unreadable. */
-        List<EventChunk> await();
-    }
-
-    /** Returns the chunks of each leaf, in the order of the leaves. */
-    static List<List<EventChunk>> list(List<Leaf> leaves) {
-        var chunks = new ArrayList<List<EventChunk>>();
-        var started = new ArrayDeque<Listing>();
-        for (Leaf leaf : leaves) {
-            if (started.size() == PARALLEL_LISTINGS) chunks.add(started.remove().await());
-            started.add(leaf.startListing.get());
+    record Leaf(Extent extent, OptionalLong contentHash, boolean hasDeletions, boolean isRemote, Supplier<Pending<List<EventChunk>>> startListing) implements ChunkTree {
+        /** Returns a leaf with one chunk that is in memory. */
+        public static Leaf of(EventChunk chunk) {
+            return new Leaf(Extent.of(chunk), OptionalLong.empty(), false, false, () -> () -> List.of(chunk));
         }
-        for (Listing listing : started) chunks.add(listing.await());
-        return chunks;
     }
 
-    /** Returns all chunks below the nodes. */
+    /** Returns all chunks below the nodes. Queries do not use this, because the list is unbounded. */
     static List<EventChunk> listAll(List<ChunkTree> nodes) {
-        var leaves = new ArrayList<Leaf>();
-        addLeaves(nodes, leaves);
         var chunks = new ArrayList<EventChunk>();
-        list(leaves).forEach(chunks::addAll);
-        return chunks;
-    }
-
-    private static void addLeaves(List<ChunkTree> nodes, List<Leaf> leaves) {
         for (ChunkTree node : nodes) {
             switch (node) {
-                case Branch branch -> addLeaves(branch.children.get(), leaves);
-                case Leaf leaf -> leaves.add(leaf);
+                case Branch branch -> chunks.addAll(listAll(branch.children.get()));
+                case Block block -> chunks.addAll(listAll(block.children.get()));
+                case Leaf leaf -> {
+                    try (Pending<List<EventChunk>> listing = leaf.startListing.get()) {
+                        chunks.addAll(listing.await());
+                    }
+                }
             }
         }
+        return chunks;
     }
 }

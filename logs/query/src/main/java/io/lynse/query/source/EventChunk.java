@@ -79,6 +79,6 @@ public interface EventChunk {
         return null;
     }
 
-    /** Reports that the label table has excluded this chunk, which discourages prefetching. */
-    default void onSkipped() {}
+    /** Returns null if the chunk is local. */
+default @Nullable RemoteChunks remote() { return null; }
 }

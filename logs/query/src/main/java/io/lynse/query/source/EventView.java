@@ -59,9 +59,7 @@ public interface EventView extends AutoCloseable {
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
         return chunks(stream, minTimeNanos, maxTimeNanos, afterSequence).stream()
                 .<ChunkTree>map(
-                        chunk ->
-                                new ChunkTree.Leaf(
-                                        ChunkTree.Extent.of(chunk), () -> () -> List.of(chunk)))
+                        ChunkTree.Leaf::of)
                 .toList();
     }
 

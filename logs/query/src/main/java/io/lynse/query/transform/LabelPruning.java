@@ -1,5 +1,8 @@
 package io.lynse.query.transform;
 
+import io.lynse.query.source.BlockIndex;
+import io.lynse.query.source.ChunkCandidates;
+import io.lynse.query.source.Pending;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.SegmentKey;
@@ -36,10 +39,25 @@ public final class LabelPruning {
             chunks = table == null ? new long[0] : excludedChunks(stream, table);
             excluded.put(segment, chunks);
         }
-        if (Arrays.binarySearch(chunks, chunk.firstSequence()) < 0) return false;
-        chunk.onSkipped();
-        return true;
-    }
+        return Arrays.binarySearch(chunks, chunk.firstSequence()) >= 0;
+}
+
+/** Returns whether the selector has matchers that a label table can decide. */
+public boolean isSelective() { return !matchers.isEmpty(); }
+
+/** Starts to find the chunks of a block that can match. Does not block. */
+public Pending<ChunkCandidates> candidates(String stream, BlockIndex block) {
+    return () -> ChunkCandidates.ALL;
+}
+
+/** Returns the chunks of one segment that the selector can match. */
+public List<EventChunk> retain(String stream, List<EventChunk> chunks) {
+    if (matchers.isEmpty()) return chunks;
+    EventChunk table = chunks.stream().filter(chunk -> chunk.segmentKey() != null).findFirst().map(EventChunk::labelTable).orElse(null);
+    if (table == null) return chunks;
+    long[] skipped = excludedChunks(stream, table);
+    return chunks.stream().filter(chunk -> Arrays.binarySearch(skipped, chunk.firstSequence()) < 0).toList();
+}
 
     private long[] excludedChunks(String stream, EventChunk table) {
         try (ChunkReader reader = table.open()) {

@@ -1,5 +1,9 @@
 package io.lynse.streams.block;
 
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.DeletedEvents;
+import java.util.OptionalLong;
+import io.lynse.query.source.Pending;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
@@ -22,7 +26,7 @@ record ChunkSelection(
         return Stream.of(trees)
                 .filter(tree -> overlaps(tree.totals().extent()))
                 .<ChunkTree>map(
-                        tree -> new ChunkTree.Branch(tree.totals().extent(), () -> children(tree)))
+                        this::node)
                 .toList();
     }
 
@@ -32,43 +36,39 @@ record ChunkSelection(
                 && extent.minTimeNanos() <= maxTimeNanos;
     }
 
-    private List<ChunkTree> children(BlockTree tree) {
-        return switch (tree) {
-            case BlockTree.NoBlocks _ -> List.of();
-            case BlockTree.OneBlock one -> leaves(one.block());
-            case BlockTree.Fork fork -> nodes(fork.older(), fork.newer());
-        };
-    }
+    private ChunkTree node(BlockTree tree) {
+Extent extent = tree.totals().extent();
+return switch (tree) {
+case BlockTree.NoBlocks _ -> new ChunkTree.Branch(extent, List::of);
+case BlockTree.Fork fork -> new ChunkTree.Branch(extent, () -> nodes(fork.older(), fork.newer()));
+case BlockTree.OneBlock(EventBlock block, BlockTotals totals) -> new ChunkTree.Block(extent,
+    block.sealed() && !totals.hasMemtables() ? OptionalLong.of(block.eventHash()) : OptionalLong.empty(),
+    totals.hasDeletions(), null, () -> leaves(block));
+}; }
 
     private List<ChunkTree> leaves(EventBlock block) {
         var leaves = new ArrayList<ChunkTree>();
         for (RemoteSegment segment : block.remote()) {
             if (!segment.object().overlaps(minTimeNanos, maxTimeNanos)) continue;
-            Extent extent = block.extentOf(segment.object().description());
-            leaves.add(leaf(block, extent, () -> segment.startListing(pattern)));
-        }
-        for (StoredSegment segment : block.segments()) {
-            ChunkTree.Listing local = () -> chunksOf(block.stream(), segment);
-            leaves.add(leaf(block, block.extentOf(segment.description()), () -> local));
-        }
-        ChunkTree.Listing buffered = () -> block.buffer().chunksAfter(afterSequence);
-        leaves.add(leaf(block, block.bufferExtent(), () -> buffered));
-        leaves.removeIf(leaf -> !overlaps(leaf.extent()));
-        return leaves;
-    }
+            leaves.add(leaf(block, segment.object().description(), () -> segment.startListing(pattern)));
+}
+for (StoredSegment segment : block.segments())
+    leaves.add(leaf(block, segment.description(), () -> () -> chunksOf(block.stream(), segment)));
+Pending<List<EventChunk>> buffered = () -> selected(block, block.buffer().chunksAfter(afterSequence));
+leaves.add(new ChunkTree.Leaf(block.bufferExtent(), OptionalLong.empty(), !block.deleted().isEmpty(), false, () -> buffered));
+leaves.removeIf(leaf -> !overlaps(leaf.extent()));
+return leaves;
+}
 
-    private ChunkTree leaf(EventBlock block, Extent extent, Supplier<ChunkTree.Listing> start) {
-        return new ChunkTree.Leaf(
-                extent,
-                () -> {
-                    ChunkTree.Listing all = start.get();
-                    return () -> MaskedChunk.mask(selected(all.await()), block.deleted());
-                });
-    }
+private ChunkTree leaf(EventBlock block, SegmentDescription segment, Supplier<Pending<List<EventChunk>>> start) {
+    Extent extent = block.extentOf(segment);
+    boolean hasDeletions = extent.events() < segment.events();
+    long hash = segment.eventHash();
+    if (hasDeletions) for (DeletedEvents each : block.deleted()) hash -= each.eventHash();
+    return new ChunkTree.Leaf(extent, OptionalLong.of(hash), hasDeletions, block.isRemote(), () -> start.get().map(all -> selected(block, all)));
+}
 
-    private List<EventChunk> selected(List<EventChunk> chunks) {
-        return chunks.stream().filter(chunk -> overlaps(Extent.of(chunk))).toList();
-    }
+    private List<EventChunk> selected(EventBlock block, List<EventChunk> chunks) { return MaskedChunk.mask(chunks.stream().filter(chunk -> overlaps(Extent.of(chunk))).toList(), block.deleted()); }
 
     private static List<EventChunk> chunksOf(String stream, StoredSegment segment) {
         String corruption = segment.corruption();

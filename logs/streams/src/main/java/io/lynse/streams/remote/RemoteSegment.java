@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import io.lynse.query.source.Pending;
 import io.lynse.error.LynseException;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
@@ -80,7 +81,7 @@ public final class RemoteSegment implements SummarizedSegment {
     }
 
     /** Starts to read the chunk index for one query, unless the index is cached. */
-    public ChunkTree.Listing startListing(ScanPattern pattern) {
+    public Pending<List<EventChunk>> startListing(ScanPattern pattern) {
         Future<SegmentIndex> read = index();
         return () -> chunks(ScanWait.await(read, this::index), pattern);
     }
@@ -90,7 +91,7 @@ public final class RemoteSegment implements SummarizedSegment {
         var lost = new HashSet<RemoteSegment>();
         var probes = new ArrayList<Future<Boolean>>();
         for (int next = 0; next < segments.size(); next++) {
-            while (probes.size() < Math.min(segments.size(), next + ChunkTree.PARALLEL_LISTINGS))
+            while (probes.size() < Math.min(segments.size(), next + 16))
                 probes.add(segments.get(probes.size()).startProbe());
             RemoteSegment segment = segments.get(next);
             if (ScanWait.await(probes.get(next), segment::startProbe)) lost.add(segment);

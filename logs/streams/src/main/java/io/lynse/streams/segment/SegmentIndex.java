@@ -277,10 +277,7 @@ public final class SegmentIndex {
             }
         }
 
-        @Override
-        public void onSkipped() {
-            locator.onSkipped(chunk);
-        }
+        
 
         void forEachEvent(ChunkEvents.Visitor visitor) {
             ChunkBytes bytes = locator.locate(chunk);

@@ -1,0 +1,120 @@
+package io.lynse.query.execution;
+
+import java.util.stream.IntStream;
+import io.lynse.query.source.EventChunk;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.Set;
+import io.lynse.query.source.RemoteChunks;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import io.lynse.query.source.Pending;
+
+/**
+ * Runs tasks in order, and fetches their remote chunks ahead. The chunks of a <i>batch</i> of
+ * consecutive tasks are requested together, so adjacent chunks share a request. A batch's buffers
+ * are freed after its last task.
+ */
+final class ChunkReadAhead {
+    private static final int BATCH_BYTES = 4 << 20;
+    private static final int BATCH_CHUNKS_MAX = 128;
+    private static final int BATCHES_MAX = 4;
+    private static final int FIRST_BATCH_CHUNKS = 2;
+    private static final int GROWTH = 4;
+
+    private final Predicate<List<EventChunk>> needs;
+    private RemoteChunks.Part part;
+    private int batchChunks;
+
+    /**
+     * @param mayStopEarly if true, the first batches are small, and each is requested only when the tasks reach it
+     * @param columns see {@link ScanVisitor#columns}
+     * @param needs see {@link ScanVisitor#needs}
+     */
+    ChunkReadAhead(boolean mayStopEarly, @Nullable Set<String> columns, Predicate<List<EventChunk>> needs) {
+        this.needs = needs;
+        part = columns == null ? new RemoteChunks.Part.Whole() : new RemoteChunks.Part.Columns(columns);
+        batchChunks = mayStopEarly ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
+    }
+
+    <W> void run(List<ScanTask<W>> tasks, ScanWorkers<W> workers) {
+        if (tasks.stream().allMatch(task -> task.chunks().getFirst().remote() == null)) {
+            workers.forEach(tasks, (worker, task) -> task.action().accept(worker));
+            return;
+        }
+        if (part instanceof RemoteChunks.Part.Columns) {
+            var directories = new RemoteChunks.Part.Directories(part);
+            workers.forEachStarted(List.copyOf(bySegment(tasks).entrySet()), each -> each.getKey().prefetch(each.getValue(), directories));
+        }
+        try (var window = new Window(tasks)) {
+            workers.forEach(IntStream.range(0, tasks.size()).boxed().toList(), (worker, index) -> {
+                Batch batch = window.advanceTo(index);
+                tasks.get(index).action().accept(worker);
+                window.onDone(batch, tasks.get(index));
+            });
+        }
+    }
+
+    private Map<RemoteChunks, List<EventChunk>> bySegment(List<? extends ScanTask<?>> tasks) {
+        var chunks = new LinkedHashMap<RemoteChunks, List<EventChunk>>();
+        for (ScanTask<?> task : tasks) {
+            RemoteChunks remote = task.chunks().getFirst().remote();
+            if (remote != null && needs.test(task.chunks()))
+                chunks.computeIfAbsent(remote, _ -> new ArrayList<>()).addAll(task.chunks());
+        }
+        return chunks;
+    }
+
+    /** @param end the index after the batch's last task */
+    private record Batch(int end, AtomicInteger unfinished, List<Pending<?>> reads) {}
+
+    /** The unfinished batches of a list of tasks. Thread-safe. */
+    private final class Window implements AutoCloseable {
+        private final List<? extends ScanTask<?>> tasks;
+        private final List<Batch> batches = new ArrayList<>();
+        private int end;
+
+        Window(List<? extends ScanTask<?>> tasks) { this.tasks = tasks; }
+
+        /** Starts the batch of a task, and possibly later ones. Returns the task's batch. */
+        synchronized Batch advanceTo(int index) {
+            boolean isFullSize = batchChunks == BATCH_CHUNKS_MAX;
+            while (end <= index || (isFullSize && end < tasks.size() && batches.size() < BATCHES_MAX)) startBatch();
+            return batches.stream().filter(batch -> index < batch.end).findFirst().orElseThrow();
+        }
+
+        private void startBatch() {
+            int start = end;
+            int chunks = 0;
+            long bytes = 0;
+            while (end < tasks.size() && chunks < batchChunks && bytes < BATCH_BYTES) {
+                List<EventChunk> next = tasks.get(end++).chunks();
+                RemoteChunks remote = next.getFirst().remote();
+                if (remote == null || !needs.test(next)) continue;
+                chunks += next.size();
+                for (EventChunk chunk : next) bytes += remote.storedBytes(chunk);
+            }
+            if (chunks > 0) batchChunks = Math.min(GROWTH * batchChunks, BATCH_CHUNKS_MAX);
+            var batch = new Batch(end, new AtomicInteger(end - start), new ArrayList<>());
+            batches.add(batch);
+            bySegment(tasks.subList(start, end)).forEach((remote, wanted) -> batch.reads.add(remote.prefetch(wanted, part)));
+        }
+
+        synchronized void onDone(Batch batch, ScanTask<?> task) {
+            RemoteChunks remote = task.chunks().getFirst().remote();
+            // An incomplete list of columns would otherwise cost a round trip for each chunk.
+            if (remote != null && remote.hasMissedReadAhead()) part = new RemoteChunks.Part.Whole();
+            if (batch.unfinished.decrementAndGet() > 0) return;
+            batches.remove(batch);
+            batch.reads.forEach(Pending::close);
+        }
+
+        @Override
+        public synchronized void close() {
+            for (Batch batch : batches) batch.reads.forEach(Pending::close);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.source.EventChunk;
+import java.util.List;
+import io.lynse.query.transform.EventSelection;
+import java.util.ArrayList;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.RemoteChunks;
+import io.lynse.query.budget.QueryWork;
+import java.util.function.Predicate;
+import io.lynse.query.source.ChunkCandidates;
+import io.lynse.query.transform.LabelPruning;
+import io.lynse.query.source.Pending;
+
+/**
+ * Lists the chunks of leaves, and removes those that cannot match. Remote leaves pass each stage
+ * together, so a stage costs at most one round trip for all of them.
+ */
+final class LeafPruning {
+    /** A shorter text is probably a common word, which the filters do not rule out. */
+    private static final int ID_BYTES_MIN = 16;
+
+    /** A leaf and its remaining chunks. One thread at a time uses it. */
+    static final class Listing {
+        final String stream;
+        final ChunkTree.Leaf leaf;
+        private final ChunkCandidates candidates;
+        List<EventChunk> chunks = List.of();
+        long prunedEvents;
+
+        Listing(String stream, ChunkTree.Leaf leaf, ChunkCandidates candidates) {
+            this.stream = stream;
+            this.leaf = leaf;
+            this.candidates = candidates;
+        }
+
+        private Listing retain(List<EventChunk> kept) {
+            for (EventChunk chunk : chunks) prunedEvents += chunk.size();
+            for (EventChunk chunk : kept) prunedEvents -= chunk.size();
+            chunks = kept;
+            return this;
+        }
+
+        private Listing removeIf(Predicate<EventChunk> isPruned) {
+            var kept = new ArrayList<EventChunk>();
+            for (EventChunk chunk : chunks) if (!isPruned.test(chunk)) kept.add(chunk);
+            return retain(kept);
+        }
+
+        private Pending<Boolean> prefetch(RemoteChunks.Part part) {
+            RemoteChunks remote = chunks.isEmpty() ? null : chunks.getFirst().remote();
+            return remote == null ? () -> false : remote.prefetch(chunks, part);
+        }
+    }
+
+    private final EventRange range;
+    private final EventSelection selection;
+    private final LabelPruning labels;
+
+    LeafPruning(EventRange range, EventSelection selection, LabelPruning labels) {
+        this.range = range;
+        this.selection = selection;
+        this.labels = labels;
+    }
+
+    void pruneLocal(Listing listing) {
+        try (Pending<Listing> started = startListing(listing)) {
+            started.await().removeIf(chunk -> selection.rulesOutInMemory(chunk) && range.contains(chunk));
+        }
+        pruneByLabels(listing);
+    }
+
+    /** @param then runs after the pruning, while the label tables are still buffered */
+    void pruneRemote(List<Listing> listings, boolean readsLabelTables, ScanWorkers<?> workers, Runnable then) {
+        workers.forEachStarted(listings, this::startListing);
+        var tables = new ArrayList<Pending<?>>();
+        try {
+            if (readsLabelTables || labels.isSelective())
+                for (Listing each : listings) tables.add(each.prefetch(new RemoteChunks.Part.LabelTable()));
+            if (!selection.keepsAll()) {
+                workers.forEach(listings, (_, each) -> pruneByIndex(pruneByLabels(each)));
+                pruneByFetchedFilters(listings, workers);
+            }
+            then.run();
+        } finally {
+            tables.forEach(Pending::close);
+        }
+    }
+
+    private Pending<Listing> startListing(Listing listing) {
+        return listing.leaf.startListing().get().map(all -> {
+            listing.chunks = listing.leaf.extent().lastSequence() <= range.lastSequence() ? all : all.stream().filter(chunk -> chunk.firstSequence() <= range.lastSequence()).toList();
+            return listing.candidates.equals(ChunkCandidates.ALL) ? listing : listing.removeIf(chunk -> !listing.candidates.includesChunk(chunk));
+        });
+    }
+
+    private Listing pruneByLabels(Listing listing) {
+        return listing.chunks.isEmpty() ? listing : listing.retain(labels.retain(listing.stream, listing.chunks));
+    }
+
+    private Listing pruneByIndex(Listing listing) {
+        return listing.removeIf(chunk -> {
+            QueryWork.count(chunk.size());
+            RemoteChunks remote = chunk.remote();
+            return remote != null && remote.testIndex(chunk, stored -> selection.matchesNoRow(listing.stream, stored));
+        });
+    }
+
+    /** Serves the lookups that no block summary has narrowed. */
+    private void pruneByFetchedFilters(List<Listing> all, ScanWorkers<?> workers) {
+        List<Listing> listings = all.stream().filter(each -> !each.chunks.isEmpty() && each.candidates.equals(ChunkCandidates.ALL)).toList();
+        if (listings.isEmpty()) return;
+        boolean hasId = selection.requiredTexts().stream().anyMatch(LeafPruning::resemblesId);
+        if (!hasId && !selection.requiresValue()) return;
+        var filters = new RemoteChunks.Part.Filters(/* onlyIfKept= */ !hasId);
+        workers.forEachStarted(listings, each -> each.prefetch(new RemoteChunks.Part.Directories(filters)));
+        workers.forEachStarted(listings, each -> each.prefetch(filters).map(_ -> pruneByIndex(each)));
+    }
+
+    private static boolean resemblesId(byte[] text) {
+        for (byte character : text) if (character == ' ') return false;
+        return text.length >= ID_BYTES_MIN;
+    }
+}

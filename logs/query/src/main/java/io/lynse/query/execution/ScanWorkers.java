@@ -1,0 +1,53 @@
+package io.lynse.query.execution;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.ArrayList;
+import io.lynse.query.budget.QueryWork;
+import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.source.Pending;
+
+/** Keeps the states of a request's scan threads across the steps of a scan. Not thread-safe. */
+final class ScanWorkers<W> {
+    private final ScanThreads threads;
+    private final QueryBudget budget;
+    private final Supplier<W> newWorker;
+    private final List<W> workers = new ArrayList<>();
+
+    ScanWorkers(ScanThreads threads, QueryBudget budget, Supplier<W> newWorker) {
+        this.threads = threads;
+        this.budget = budget;
+        this.newWorker = newWorker;
+    }
+
+    /** See {@link ScanThreads#forEach}. */
+    <T> void forEach(List<T> items, BiConsumer<W, T> action) {
+        var used = new AtomicInteger();
+        threads.<T>forEach(items, budget, () -> {
+            if (used.get() == workers.size()) workers.add(newWorker.get());
+            W worker = workers.get(used.getAndIncrement());
+            return item -> action.accept(worker, item);
+        });
+    }
+
+    /** Starts the reads of all items, and then processes their results in parallel. */
+    <T> void forEachStarted(List<T> items, Function<T, Pending<?>> start) {
+        var started = new ArrayList<Pending<?>>();
+        try {
+            for (T item : items) {
+                QueryWork.count(QueryWork.ITEM_STEPS);
+                started.add(start.apply(item));
+            }
+            forEach(started, (_, pending) -> {
+                try (pending) {
+                    pending.await();
+                }
+            });
+        } finally {
+            started.forEach(Pending::close);
+        }
+    }
+}
