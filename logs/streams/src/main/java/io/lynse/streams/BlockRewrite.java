@@ -16,19 +16,26 @@ import io.lynse.wire.v1.RecordRemoteBlock;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
 
 /**
- * A remote block that has deleted events. All its segments get new keys, so that the keys of a
- * block show which deletions it includes. Garbage collection depends on that.
+ * A remote block that has deleted events. Its segments and its summary all get new keys, so that
+ * the keys of a block show which deletions it includes. Garbage collection depends on that.
  */
 public final class BlockRewrite {
     private final StreamDirectory directory;
     private final SegmentOutput output;
     private final EventBlock block;
+    private final boolean withSummary;
 
-    BlockRewrite(StreamDirectory directory, SegmentOutput output, EventBlock block) {
+    BlockRewrite(
+            StreamDirectory directory,
+            SegmentOutput output,
+            EventBlock block,
+            boolean withSummary) {
+        this.withSummary = withSummary;
         this.directory = directory;
         this.output = output;
         this.block = block;
@@ -50,6 +57,23 @@ public final class BlockRewrite {
      * @return the entry that replaces the block's objects
      */
     public RecordRemoteBlock run(ObjectStore store, LongFunction<String> keyOf) throws IOException {
+        try (var summary = new SummaryUpload(directory, withSummary)) {
+            List<SegmentObject> objects = rewriteSegments(store, keyOf, summary);
+            var remote =
+                    new StreamOperation.RecordRemote(
+                            block.stream(),
+                            block.firstSequence(),
+                            objects,
+                            summary.finish(store, keyOf));
+            return StreamEntries.encode(remote).toBuilder()
+                    .setDeletionLsn(deletionLsn().value())
+                    .build();
+        }
+    }
+
+    private List<SegmentObject> rewriteSegments(
+            ObjectStore store, LongFunction<String> keyOf, SummaryUpload summary)
+            throws IOException {
         var objects = new ArrayList<SegmentObject>();
         for (RemoteSegment input : block.remote()) {
             SegmentDescription file = input.object().description();
@@ -60,16 +84,12 @@ public final class BlockRewrite {
                 String key = BlockUpload.key(keyOf, segment);
                 BlockUpload.put(directory, store, key, segment);
                 objects.add(new SegmentObject(key, segment.description()));
+                summary.add(segment);
             } finally {
                 segment.release();
             }
         }
-        return StreamEntries.encode(
-                        new StreamOperation.RecordRemote(
-                                block.stream(), block.firstSequence(), objects))
-                .toBuilder()
-                .setDeletionLsn(deletionLsn().value())
-                .build();
+        return objects;
     }
 
     private StoredSegment rewrite(RemoteSegment input) throws IOException {

@@ -9,6 +9,7 @@ import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentObject;
 import io.lynse.streams.segment.TimeGaps;
+import io.lynse.streams.summary.SummaryObject;
 import io.lynse.wire.v1.RecordRemoteBlock;
 
 import org.jspecify.annotations.Nullable;
@@ -18,16 +19,25 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
 
 /** A sealed block whose flushes and merges are done. It retains no file until it runs. */
 public final class BlockUpload {
+    /** The uploaded objects of the block in progress, which a retry does not upload again. */
+    public static final class Progress {
+        private final Set<String> segmentKeys = new HashSet<>();
+        private @Nullable SummaryObject summary;
+    }
+
     private final StreamDirectory directory;
     private final EventBlock block;
+    private final boolean withSummary;
 
-    BlockUpload(StreamDirectory directory, EventBlock block) {
+    BlockUpload(StreamDirectory directory, EventBlock block, boolean withSummary) {
+        this.withSummary = withSummary;
         this.directory = directory;
         this.block = block;
     }
@@ -41,22 +51,23 @@ public final class BlockUpload {
     }
 
     /**
-     * Verifies and uploads the segments. Blocks.
+     * Verifies and uploads the segments, and then the summary. Blocks.
      *
      * @param keyOf returns the key for a segment id. An id always refers to the same bytes.
-     * @param stored the keys that earlier attempts have uploaded. This method adds to it, and
-     *     removes the keys of other blocks.
+     * @param progress the same instance for each attempt
      * @return the entry that makes the block remote, or null if the block has changed or a segment
      *     is corrupt
      * @throws ObjectStoreException if the store fails
      */
     public @Nullable RecordRemoteBlock run(
-            ObjectStore store, LongFunction<String> keyOf, Set<String> stored) throws IOException {
+            ObjectStore store, LongFunction<String> keyOf, Progress progress) throws IOException {
         List<StoredSegment> retained =
                 block.segments().stream().filter(StoredSegment::retain).toList();
         try {
             if (retained.size() < block.segments().size()) return null;
             List<String> keys = retained.stream().map(each -> key(keyOf, each)).toList();
+            Set<String> stored = progress.segmentKeys;
+            if (!stored.equals(Set.copyOf(keys))) progress.summary = null;
             stored.retainAll(keys);
             var objects = new ArrayList<SegmentObject>();
             for (StoredSegment segment : retained) {
@@ -65,8 +76,15 @@ public final class BlockUpload {
                 stored.add(key);
                 objects.add(new SegmentObject(key, segment.description()));
             }
+            if (progress.summary == null) {
+                try (var summary = new SummaryUpload(directory, withSummary)) {
+                    retained.forEach(summary::add);
+                    progress.summary = summary.finish(store, keyOf);
+                }
+            }
             return StreamEntries.encode(
-                    new StreamOperation.RecordRemote(stream(), firstSequence(), objects));
+                    new StreamOperation.RecordRemote(
+                            stream(), firstSequence(), objects, progress.summary));
         } catch (CorruptSegmentException corrupt) {
             return null; // the replica reports the segment, and is rebuilt
         } finally {
@@ -87,9 +105,13 @@ public final class BlockUpload {
             throws IOException {
         segment.file().verify(_ -> {});
         Path file = directory.resolve(segment.listed().fileName());
+        put(store, key, file, segment.description().bytes());
+    }
+
+    static void put(ObjectStore store, String key, Path file, long bytes) {
         store.put(
                 key,
-                segment.description().bytes(),
+                bytes,
                 offset -> Channels.newInputStream(FileChannel.open(file).position(offset)));
     }
 }

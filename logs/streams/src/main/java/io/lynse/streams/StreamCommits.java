@@ -126,6 +126,7 @@ final class StreamCommits implements DatasetFiles {
     private void prepare(StreamView view, List<StreamManifest.ListedStream> streams)
             throws IOException {
         // Read after the flush, so that it covers every listed segment.
+        boolean blockSummaries = table.usesBlockSummaries();
         boolean logLayout = table.usesLogLayout();
         SavedIds eventIds = reusable(StreamManifest::eventIds).advanceTo(view.eventIds());
         SavedIds contentIds = reusable(StreamManifest::contentIds).advanceTo(view.contentIds());
@@ -140,7 +141,8 @@ final class StreamCommits implements DatasetFiles {
                             logLayout ? eventIds.flushTail(directory, written) : eventIds,
                             logLayout ? contentIds.flushTail(directory, written) : contentIds,
                             view.erasureLsn(),
-                            logLayout);
+                            logLayout,
+                            blockSummaries);
             prepared = new Revision(StreamCommit.prepare(directory, manifest), view.revision());
         } finally {
             written.forEach(directory::release);

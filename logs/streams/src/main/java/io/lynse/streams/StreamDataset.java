@@ -218,7 +218,8 @@ public final class StreamDataset implements Dataset, EventSource {
                                         new StreamInventory.InventoryBlock(
                                                 block.stream(),
                                                 block.firstSequence(),
-                                                block.objects()))
+                                                block.objects(),
+                                                block.summaryObject()))
                         .toList();
         var inventory = new StreamInventory(table.lastSequence(), blocks);
         // Checked last, because closing the table empties it, and all blocks would appear expired.
@@ -250,6 +251,11 @@ public final class StreamDataset implements Dataset, EventSource {
         table.enableLogLayout();
     }
 
+    /** Enables the formats of a finalized upgrade. See {@link StreamTable#usesBlockSummaries}. */
+    public void enableBlockSummaries() {
+        table.enableBlockSummaries();
+    }
+
     /** Returns the number of streams that count toward the limit. Does not block. */
     public int streamCount() {
         return table.streamCount();
@@ -277,7 +283,7 @@ public final class StreamDataset implements Dataset, EventSource {
         for (EventBlock block : table.blocks(totals -> totals.pendingBlocks() > 0)) {
             if (!block.buffer().isEmpty() || block.corruption() != null) continue;
             if (block.deleted().isEmpty() && merger.isDone(block)) {
-                uploads.add(new BlockUpload(directory, block));
+                uploads.add(new BlockUpload(directory, block, table.usesBlockSummaries()));
             } else {
                 merger.request(); // no flush follows in a sealed block
             }
@@ -291,7 +297,10 @@ public final class StreamDataset implements Dataset, EventSource {
         if (availability.unavailableReason() != null) return List.of();
         return table.blocks(BlockTotals::hasDeletions).stream()
                 .filter(EventBlock::isRemote)
-                .map(block -> new BlockRewrite(directory, output, block))
+                .map(
+                        block ->
+                                new BlockRewrite(
+                                        directory, output, block, table.usesBlockSummaries()))
                 .toList();
     }
 
@@ -446,7 +455,7 @@ public final class StreamDataset implements Dataset, EventSource {
                     LynseError.invalid(
                             "segments", "the segments do not have the events of a sealed block"));
         }
-        table.makeRemote(lsn, block, remote.objects());
+        table.makeRemote(lsn, block, remote.objects(), remote.summary());
         commits.onMadeRemote(lsn);
         return new ApplyResult.DatabaseChanged();
     }
@@ -488,7 +497,7 @@ public final class StreamDataset implements Dataset, EventSource {
                             "segments",
                             "the segments do not have the remaining events of the block"));
         }
-        table.replaceRemote(lsn, block, objects, upTo);
+        table.replaceRemote(lsn, block, objects, replace.block().summary(), upTo);
         requestCheckpoint.run();
         return new ApplyResult.DatabaseChanged();
     }

@@ -18,6 +18,7 @@ import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
 import io.lynse.streams.segment.SequenceSet;
+import io.lynse.streams.summary.SummaryObject;
 import io.lynse.wire.LogSettingsWire;
 import io.lynse.wire.RetentionWire;
 import io.lynse.wire.v1.AppendEvents;
@@ -206,8 +207,13 @@ public final class StreamEntries {
                     "the size of a segment is out of range");
             objects.add(new SegmentObject(each.getKey(), description));
         }
+        SummaryObject summary =
+                message.getSummary().isEmpty()
+                        ? null
+                        : SummaryObject.readFrom(
+                                new DataInputStream(message.getSummary().newInput()));
         return new StreamOperation.RecordRemote(
-                streamName(message.getStream()), message.getFirstSequence(), objects);
+                streamName(message.getStream()), message.getFirstSequence(), objects, summary);
     }
 
     static RecordRemoteBlock encode(StreamOperation.RecordRemote operation) throws IOException {
@@ -221,6 +227,11 @@ public final class StreamEntries {
             message.addSegmentsBuilder()
                     .setKey(object.key())
                     .setDescription(description.toByteString());
+        }
+        if (operation.summary() != null) {
+            ByteString.Output summary = ByteString.newOutput();
+            operation.summary().writeTo(new DataOutputStream(summary));
+            message.setSummary(summary.toByteString());
         }
         return message.build();
     }

@@ -5,6 +5,9 @@ import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.block.StreamView;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.summary.SummaryObject;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -23,7 +26,11 @@ public record StreamInventory(long lastSequence, List<InventoryBlock> blocks) {
      * @param firstSequence identifies the block within its shard group
      * @param objects the segments of a remote block; empty for a local block
      */
-    public record InventoryBlock(String stream, long firstSequence, List<SegmentObject> objects) {}
+    public record InventoryBlock(
+            String stream,
+            long firstSequence,
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summary) {}
 
     /**
      * Returns the blocks exactly as of the lease's LSN.

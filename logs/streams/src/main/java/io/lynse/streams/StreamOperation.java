@@ -11,6 +11,9 @@ import io.lynse.storage.entry.Operation;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.segment.SegmentObject;
 import io.lynse.streams.segment.SequenceSet;
+import io.lynse.streams.summary.SummaryObject;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -89,7 +92,11 @@ public sealed interface StreamOperation extends Operation {
     }
 
     /** Replaces the local events of a sealed block by their copy in the object store. */
-    record RecordRemote(String stream, long firstSequence, List<SegmentObject> objects)
+    record RecordRemote(
+            String stream,
+            long firstSequence,
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summary)
             implements StreamOperation {
         public RecordRemote {
             objects = List.copyOf(objects);

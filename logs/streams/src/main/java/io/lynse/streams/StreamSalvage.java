@@ -91,7 +91,8 @@ public final class StreamSalvage {
                                     // A push of the lost events must store them.
                                     SavedIds.EMPTY,
                                     manifest.erasureLsn(),
-                                    manifest.logLayout()))
+                                    manifest.logLayout(),
+                                    manifest.blockSummaries()))
                     .finish();
             return losses;
         }
@@ -130,7 +131,9 @@ public final class StreamSalvage {
                 block.sealed(),
                 segments,
                 objects,
-                block.deleted());
+                block.deleted(),
+                // The summary numbers the chunks of all segments.
+                objects.size() == block.objects().size() ? block.summary() : null);
     }
 
     private static String describe(String stream, SegmentDescription segment, String name) {

@@ -219,7 +219,8 @@ class RemoteBlocksIT {
                             .blocks()
                             .getFirst();
 
-            table.makeRemote(new Lsn(2), block, List.of(new SegmentObject("key", description)));
+            table.makeRemote(
+                    new Lsn(2), block, List.of(new SegmentObject("key", description)), null);
             table.publishFlush(block, late);
             table.publishMerge(block, List.of(late), late);
 

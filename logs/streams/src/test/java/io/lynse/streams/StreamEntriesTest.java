@@ -55,7 +55,7 @@ class StreamEntriesTest {
     void anInvalidRemoteBlockDecodesToAnError() throws IOException {
         var object =
                 new SegmentObject("key", new SegmentDescription(100, 0, 1, 1, 3, 3, 3, 1, 1, 0));
-        var operation = new StreamOperation.RecordRemote("main", 1, List.of(object));
+        var operation = new StreamOperation.RecordRemote("main", 1, List.of(object), null);
         RecordRemoteBlock valid = StreamEntries.encode(operation);
         UploadedSegment segment = valid.getSegments(0);
 

@@ -53,7 +53,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -203,7 +202,10 @@ final class TestStreams implements AutoCloseable {
         try {
             for (BlockUpload upload : dataset().readyUploads()) {
                 RecordRemoteBlock entry =
-                        upload.run(store, id -> "blocks/" + Long.toHexString(id), new HashSet<>());
+                        upload.run(
+                                store,
+                                id -> "blocks/" + Long.toHexString(id),
+                                new BlockUpload.Progress());
                 if (entry != null) entries.add(entry);
             }
             for (BlockRewrite rewrite : dataset().readyRewrites())

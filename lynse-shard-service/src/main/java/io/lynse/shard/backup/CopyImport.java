@@ -161,7 +161,7 @@ public final class CopyImport {
 
     private void requireBlocks(StoredManifest manifest) throws IOException {
         for (StoredManifest.ManifestBlock block : manifest.blocks()) {
-            for (StoredManifest.ManifestSegment segment : block.segments()) {
+            for (StoredManifest.ManifestSegment segment : block.eventSegments()) {
                 if (!store.list(segment.key()).isEmpty()) continue;
                 throw new IOException(
                         "it needs the log block "

@@ -176,7 +176,7 @@ public final class ManifestInstaller implements StoredCheckpoints {
         long budget = lossAccepted ? Long.MAX_VALUE : VERIFIED_BLOCK_BYTES_MAX;
         var segments = new ArrayList<ManifestSegment>();
         for (StoredManifest.ManifestBlock block : manifest.blocks()) {
-            for (ManifestSegment segment : block.segments()) {
+            for (ManifestSegment segment : block.eventSegments()) {
                 budget -= segment.bytes();
                 if (budget >= 0) segments.add(segment);
             }

@@ -207,7 +207,8 @@ public final class StandaloneRestore implements AutoCloseable {
     /** A node of an older release may still use the prefix, and could not read a newer format. */
     private static FormatLevel provenLevel(@Nullable StoredManifest manifest) {
         if (manifest == null) return FormatLevel.VECTORS;
-        if (manifest.compressed()) return FormatLevel.MANY_COLLECTIONS;
+        // This is the last level of the release that added the compression.
+        if (manifest.compressed()) return FormatLevel.BLOCK_SUMMARIES;
         return manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS;
     }
 

@@ -93,6 +93,8 @@ public final class ReplicaStreams {
         Store open = engine.storage().storeIfOpen();
         if (open != null && level >= FormatLevel.LOG_LAYOUT.number())
             open.dataset(StreamDataset.class).enableLogLayout();
+        if (open != null && level >= FormatLevel.BLOCK_SUMMARIES.number())
+            open.dataset(StreamDataset.class).enableBlockSummaries();
     }
 
     /** Returns the number of streams, or 0 in quarantine. Does not block. */

@@ -37,11 +37,9 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -67,8 +65,7 @@ public final class BlockUploader implements AutoCloseable {
     private volatile boolean closed;
 
     private final Map<String, String> memberProblems = new HashMap<>();
-    // The uploaded objects of the block in progress, which a retry does not upload again.
-    private final Set<String> storedKeys = new HashSet<>();
+    private final BlockUpload.Progress progress = new BlockUpload.Progress();
     private Duration backoff = Duration.ZERO;
 
     private record UploadedErasure(UploadTarget target, Lsn lsn) {}
@@ -162,7 +159,7 @@ public final class BlockUploader implements AutoCloseable {
                                         target.epoch(),
                                         block.firstSequence(),
                                         segmentId),
-                        storedKeys);
+                        progress);
         if (entry == null) return false;
         requireMemberSupport(streams, entry.getSegments(0).getKey());
         checkpoints.claim(target);

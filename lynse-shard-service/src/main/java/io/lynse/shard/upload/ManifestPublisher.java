@@ -30,12 +30,14 @@ import io.lynse.storage.transfer.CheckpointLease;
 import io.lynse.streams.StreamInventory;
 import io.lynse.streams.StreamSalvage;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.summary.SummaryObject;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -457,10 +459,12 @@ final class ManifestPublisher {
     }
 
     static ManifestBlock block(StreamInventory.InventoryBlock block) {
-        return new ManifestBlock(
-                block.stream(),
-                block.firstSequence(),
-                block.objects().stream().map(ManifestPublisher::segment).toList());
+        var objects = new ArrayList<ManifestSegment>();
+        block.objects().forEach(each -> objects.add(segment(each)));
+        SummaryObject summary = block.summary();
+        if (summary != null)
+            objects.add(new ManifestSegment(summary.key(), summary.bytes(), summary.crc32()));
+        return new ManifestBlock(block.stream(), block.firstSequence(), objects);
     }
 
     private static ManifestSegment segment(SegmentObject object) {

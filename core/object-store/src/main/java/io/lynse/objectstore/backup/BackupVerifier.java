@@ -1,5 +1,6 @@
 package io.lynse.objectstore.backup;
 
+import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.CorruptionMarks;
 import io.lynse.objectstore.layout.StoredBackup;
@@ -62,11 +63,17 @@ public final class BackupVerifier {
                             case CORRUPT -> "corrupt";
                             case MISCONFIGURED, UNAVAILABLE -> throw failed;
                         };
-                lines.add(problem + ": " + store.locate(object.key()));
-                badKeys.add(object.key());
-                if (failed.failure() == ObjectStoreException.StoreFailure.CORRUPT
-                        && !marked.contains(object.key()))
-                    updateMark(() -> CorruptionMarks.add(store, object.key()), lines);
+                if (BucketLayout.isBlockSummary(object.key())) {
+                    lines.add(
+                            "%s block summary: %s; no events are lost, but queries of that block are slower"
+                                    .formatted(problem, store.locate(object.key())));
+                } else {
+                    lines.add(problem + ": " + store.locate(object.key()));
+                    badKeys.add(object.key());
+                    if (failed.failure() == ObjectStoreException.StoreFailure.CORRUPT
+                            && !marked.contains(object.key()))
+                        updateMark(() -> CorruptionMarks.add(store, object.key()), lines);
+                }
             }
             doneBytes += object.bytes();
         }

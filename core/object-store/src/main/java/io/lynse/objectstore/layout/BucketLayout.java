@@ -42,6 +42,7 @@ import java.util.zip.CRC32;
  * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL[-xERASED_LSN]-CRC32-pack-NUMBER
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID.seg
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID-rDELETION_LSN.seg
+ * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SUMMARY_ID[-rDELETION_LSN].sum
  * </pre>
  *
  * Decimal numbers have 19 digits, so keys sort numerically. Names are percent-encoded, so a name is
@@ -262,6 +263,18 @@ public final class BucketLayout {
                 + REWRITTEN
                 + digits(deletionLsn.value())
                 + ".seg";
+    }
+
+    /** Returns the key of a block summary, given the key that a segment with its id would have. */
+    public static String blockSummary(String segmentKey) {
+        return segmentKey.replaceFirst("\\.seg$", "") + ".sum";
+    }
+
+    /**
+     * Returns whether the object is derived from a block's segments, so that no restore needs it.
+     */
+    public static boolean isBlockSummary(String key) {
+        return key.endsWith(".sum") && parse(key).orElse(null) instanceof BlockKey;
     }
 
     private static long deletionLsn(String name) {

@@ -52,7 +52,7 @@ public final class LostObjects {
         var finder = new LostObjects(store, manifest);
         var lost = new ArrayList<LostObject>();
         for (ManifestBlock block : manifest.blocks()) {
-            for (ManifestSegment segment : block.segments()) {
+            for (ManifestSegment segment : block.eventSegments()) {
                 finder.check(segment.object(), "events of log stream " + block.stream())
                         .ifPresent(lost::add);
             }

@@ -100,12 +100,19 @@ public record StoredManifest(
     /**
      * A log block.
      *
-     * @param segments the block's objects in the store. The list is empty if the block is local, in
-     *     which case its events are in the manifest's files.
+     * @param segments the block's objects in the store, with any summary last. The list is empty if
+     *     the block is local, in which case its events are in the manifest's files.
      */
     public record ManifestBlock(String stream, long firstSequence, List<ManifestSegment> segments) {
         public ManifestBlock {
             segments = List.copyOf(segments);
+        }
+
+        /** Returns the segments without the summary, whose loss only makes queries slower. */
+        public List<ManifestSegment> eventSegments() {
+            return segments.stream()
+                    .filter(each -> !BucketLayout.isBlockSummary(each.key()))
+                    .toList();
         }
 
         public boolean isLocal() {

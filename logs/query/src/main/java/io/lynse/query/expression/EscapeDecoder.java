@@ -20,8 +20,11 @@ import java.util.function.Predicate;
  *
  * <p>The content of a decoded string is read again, because it can be JSON itself. The number of
  * levels is limited, and each level takes linear time.
+ *
+ * <p>The id indexes of remote blocks are derived from the readings. A change that decodes further
+ * letters or digits needs a new tag for that index.
  */
-final class EscapeDecoder {
+public final class EscapeDecoder {
     private static final int LEVELS_MAX = 4;
     private static final String SHORT_ESCAPES = "\"/\\bfnrt";
     private static final String SHORT_ESCAPE_VALUES = "\"/\\\b\f\n\r\t";
@@ -47,7 +50,7 @@ final class EscapeDecoder {
     }
 
     /** Returns whether a reading of the text passes the test. */
-    static boolean anyReading(String text, Predicate<String> test) {
+    public static boolean anyReading(String text, Predicate<String> test) {
         if (!mayHaveEscapes(text)) return test.test(text);
         byte[] stored = text.getBytes(StandardCharsets.UTF_8);
         byte[] strict = read(stored, false, 0);

@@ -6,11 +6,13 @@ import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.remote.RemoteSegment;
+import io.lynse.streams.remote.RemoteSummary;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.EventHash;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.summary.SummaryObject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ import java.util.List;
  * @param sealed whether later events go to another block
  * @param segments the local segments, in the order of their sequence numbers
  * @param remote the segments in the object store. A block that has any has no other events.
+ * @param summary describes the remote segments, including their deleted events
  * @param buffer the events after those of the segments
  * @param deleted the deleted events that the segments or the buffer still have, oldest entry first.
  *     Each member rewrites its local segments on its own, so the lists of a local block can differ.
@@ -41,6 +44,7 @@ public record EventBlock(
         boolean sealed,
         List<StoredSegment> segments,
         List<RemoteSegment> remote,
+        @Nullable RemoteSummary summary,
         EventBuffer buffer,
         List<DeletedEvents> deleted) {
 
@@ -54,6 +58,7 @@ public record EventBlock(
                 false,
                 List.of(),
                 List.of(),
+                null,
                 EventBuffer.EMPTY,
                 List.of());
     }
@@ -73,16 +78,18 @@ public record EventBlock(
                                 .sum()
                         - listed.deleted().stream().mapToLong(DeletedEvents::rawBytes).sum();
         return new EventBlock(
-                stream,
-                listed.firstSequence(),
-                listed.firstArrivalMillis(),
-                listed.lastArrivalMillis(),
-                rawBytes,
-                listed.sealed(),
-                segments,
-                remoteSegments(listed.objects(), listed.lastArrivalMillis(), directory, cache),
-                EventBuffer.EMPTY,
-                listed.deleted());
+                        stream,
+                        listed.firstSequence(),
+                        listed.firstArrivalMillis(),
+                        listed.lastArrivalMillis(),
+                        rawBytes,
+                        listed.sealed(),
+                        segments,
+                        List.of(),
+                        null,
+                        EventBuffer.EMPTY,
+                        listed.deleted())
+                .withObjects(listed.objects(), listed.summary(), directory, cache);
     }
 
     /** Adds a batch, and seals the block if it then has {@code rawBytesMax} bytes. */
@@ -97,6 +104,7 @@ public record EventBlock(
                 bytes >= rawBytesMax,
                 segments,
                 remote,
+                summary,
                 buffer.with(batch),
                 deleted);
     }
@@ -111,6 +119,7 @@ public record EventBlock(
                 true,
                 segments,
                 remote,
+                summary,
                 buffer,
                 deleted);
     }
@@ -131,6 +140,7 @@ public record EventBlock(
                 true,
                 segments,
                 remote,
+                summary,
                 buffer,
                 List.copyOf(all));
     }
@@ -139,12 +149,7 @@ public record EventBlock(
      * Replaces all segments by ones that lack the events that the entries up to an LSN have
      * deleted.
      */
-    EventBlock withRewritten(
-            List<StoredSegment> newSegments,
-            List<SegmentObject> objects,
-            StreamDirectory directory,
-            SegmentCache cache,
-            Lsn upTo) {
+    EventBlock withRewritten(List<StoredSegment> newSegments, Lsn upTo) {
         return new EventBlock(
                 stream,
                 firstSequence,
@@ -153,7 +158,8 @@ public record EventBlock(
                 rawBytes,
                 sealed,
                 List.copyOf(newSegments),
-                remoteSegments(objects, lastArrivalMillis, directory, cache),
+                List.of(),
+                null,
                 buffer,
                 deleted.stream().filter(each -> each.lsn().compareTo(upTo) > 0).toList());
     }
@@ -175,7 +181,35 @@ public record EventBlock(
 
     /** Replaces all events by their copy in the object store. */
     EventBlock withRemote(
-            List<SegmentObject> objects, StreamDirectory directory, SegmentCache cache) {
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summaryObject,
+            StreamDirectory directory,
+            SegmentCache cache) {
+        return new EventBlock(
+                        stream,
+                        firstSequence,
+                        firstArrivalMillis,
+                        lastArrivalMillis,
+                        rawBytes,
+                        sealed,
+                        List.of(),
+                        List.of(),
+                        null,
+                        EventBuffer.EMPTY,
+                        List.of())
+                .withObjects(objects, summaryObject, directory, cache);
+    }
+
+    /** Sets the remote segments and their summary. */
+    EventBlock withObjects(
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summaryObject,
+            StreamDirectory directory,
+            SegmentCache cache) {
+        List<RemoteSegment> opened =
+                objects.stream()
+                        .map(each -> new RemoteSegment(cache, directory, each, lastArrivalMillis))
+                        .toList();
         return new EventBlock(
                 stream,
                 firstSequence,
@@ -183,20 +217,16 @@ public record EventBlock(
                 lastArrivalMillis,
                 rawBytes,
                 sealed,
-                List.of(),
-                remoteSegments(objects, lastArrivalMillis, directory, cache),
-                EventBuffer.EMPTY,
-                List.of());
+                segments,
+                opened,
+                summaryObject == null ? null : new RemoteSummary(summaryObject),
+                buffer,
+                deleted);
     }
 
-    private static List<RemoteSegment> remoteSegments(
-            List<SegmentObject> objects,
-            long arrivalMillis,
-            StreamDirectory directory,
-            SegmentCache cache) {
-        return objects.stream()
-                .map(each -> new RemoteSegment(cache, directory, each, arrivalMillis))
-                .toList();
+    /** Removes the block's objects from the cache. */
+    void onExpired() {
+        remote.forEach(RemoteSegment::onExpired);
     }
 
     /**
@@ -223,6 +253,7 @@ public record EventBlock(
                 sealed,
                 List.copyOf(newSegments),
                 remote,
+                summary,
                 newBuffer,
                 deleted);
     }
@@ -233,6 +264,10 @@ public record EventBlock(
 
     public List<SegmentObject> objects() {
         return remote.stream().map(RemoteSegment::object).toList();
+    }
+
+    public @Nullable SummaryObject summaryObject() {
+        return summary == null ? null : summary.object();
     }
 
     /** Returns the descriptions of the local or the remote segments. */
@@ -314,7 +349,8 @@ public record EventBlock(
                 sealed,
                 segments.stream().map(StoredSegment::listed).toList(),
                 objects(),
-                deleted);
+                deleted,
+                summaryObject());
     }
 
     /** Returns why one of the segments is corrupt, or null. */

@@ -13,10 +13,10 @@ import io.lynse.query.source.EventView;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
-import io.lynse.streams.remote.RemoteSegment;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.summary.SummaryObject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +70,7 @@ public final class StreamTable implements AutoCloseable {
     private volatile long bufferedBytes;
     private boolean closed;
     private volatile boolean logLayout;
+    private volatile boolean blockSummaries;
 
     /**
      * @param manifest the last commit, or null if there is none
@@ -90,6 +91,7 @@ public final class StreamTable implements AutoCloseable {
                         IdWindow.IDS_MAX);
         if (manifest == null) return;
         logLayout = manifest.logLayout();
+        blockSummaries = manifest.blockSummaries();
         lastSequence = manifest.lastSequence();
         for (StreamManifest.ListedStream stream : manifest.streams()) {
             streams.put(stream.name(), BlockTree.EMPTY);
@@ -110,6 +112,16 @@ public final class StreamTable implements AutoCloseable {
     /** Makes {@link #usesLogLayout} true. The next commit makes that permanent. */
     public void enableLogLayout() {
         logLayout = true;
+    }
+
+    /** Like {@link #usesLogLayout}, which it implies, for the format level BLOCK_SUMMARIES. */
+    public boolean usesBlockSummaries() {
+        return blockSummaries;
+    }
+
+    public void enableBlockSummaries() {
+        logLayout = true;
+        blockSummaries = true;
     }
 
     public synchronized boolean usesContentIds() {
@@ -211,13 +223,18 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /** Replaces the segments and the memtable of a local block by objects with the same events. */
-    public void makeRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects) {
+    public void makeRemote(
+            Lsn lsn,
+            EventBlock block,
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summary) {
         EventBlock local;
         synchronized (this) {
             requireOpen();
             local = currentIfLocal(block); // a flush or a merge may have changed its segments
             if (local == null) return;
-            EventBlock remote = local.withRemote(objects, directory, cache);
+            if (summary != null) enableBlockSummaries(); // only a finalized primary writes one
+            EventBlock remote = local.withRemote(objects, summary, directory, cache);
             remote.keepIndexes(local.segments(), directory);
             put(remote);
             addBufferedBytes(-local.buffer().heapBytes());
@@ -316,7 +333,7 @@ public final class StreamTable implements AutoCloseable {
 
     private Set<Long> release(List<EventBlock> expired) {
         expired.forEach(block -> pins.release(block.segments()));
-        expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
+        expired.forEach(EventBlock::onExpired);
         return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
     }
 
@@ -404,13 +421,8 @@ public final class StreamTable implements AutoCloseable {
             EventBlock current = currentIfLocal(block);
             if (current == null) return;
             segments.forEach(StoredSegment::retain);
-            put(
-                    current.withRewritten(
-                            segments,
-                            List.of(),
-                            directory,
-                            cache,
-                            block.deleted().getLast().lsn()));
+            put(current.withRewritten(segments, block.deleted().getLast().lsn()));
+
             version = VERSIONS.incrementAndGet(); // the time range of the stream may have changed
             revision++;
         }
@@ -418,13 +430,21 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /** Replaces the objects of a remote block by ones without the events deleted up to an LSN. */
-    public void replaceRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects, Lsn upTo) {
+    public void replaceRemote(
+            Lsn lsn,
+            EventBlock block,
+            List<SegmentObject> objects,
+            @Nullable SummaryObject summary,
+            Lsn upTo) {
         synchronized (this) {
             requireOpen();
-            put(block.withRewritten(List.of(), objects, directory, cache, upTo));
+            if (summary != null) enableBlockSummaries();
+            put(
+                    block.withRewritten(List.of(), upTo)
+                            .withObjects(objects, summary, directory, cache));
             onEventsChanged(lsn);
         }
-        block.remote().forEach(RemoteSegment::onExpired);
+        block.onExpired();
     }
 
     /** Returns a remote block, or null if it has expired or is local. */
@@ -542,7 +562,7 @@ public final class StreamTable implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         // The cache outlives this table, and would keep segments whose events are deleted later.
-        blocks().forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
+        blocks().forEach(EventBlock::onExpired);
         blocks().forEach(block -> pins.release(block.segments()));
         streams.clear();
         bufferedBytes = 0;

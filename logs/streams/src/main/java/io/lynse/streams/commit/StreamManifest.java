@@ -8,6 +8,9 @@ import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
 import io.lynse.streams.segment.SequenceSet;
+import io.lynse.streams.summary.SummaryObject;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,16 +38,16 @@ import java.util.stream.Stream;
  * id file  = id bytes(int) crc32(int) liveBytes(int)
  * stream   = name(length as a short, then ASCII) [block]
  * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
- *            [deleted]
+ *            [deleted] hasSummary(byte) {@link SummaryObject}(if it has one)
  * segment  = id {@link SegmentDescription}
  * object   = key(length as a short, then modified UTF-8) {@link SegmentDescription}
  * deleted  = lsn rawBytes eventHash [distance or length of a run]
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 5 has no id files,
- * version 4 also has no content ids, version 3 also has no erasure LSN and no deleted events,
- * version 2 also has no ids, and version 1 also has no object lists. The lowest sufficient version
- * is written, so that older builds can open the manifest.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 6 has no summaries,
+ * version 5 also has no id files, version 4 also has no content ids, version 3 also has no erasure
+ * LSN and no deleted events, version 2 also has no ids, and version 1 also has no object lists. The
+ * lowest sufficient version is written, so that older builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  * @param eventIds the window of the ids that senders give
@@ -52,6 +55,7 @@ import java.util.stream.Stream;
  * @param erasureLsn the last entry that deleted events or dropped a stream, or {@link Lsn#NONE}
  * @param logLayout whether files may have the formats of {@link
  *     io.lynse.model.version.FormatLevel#LOG_LAYOUT}. Version 6 records this.
+ * @param blockSummaries the same for the level BLOCK_SUMMARIES and version 7
  */
 public record StreamManifest(
         long generation,
@@ -61,7 +65,8 @@ public record StreamManifest(
         SavedIds eventIds,
         SavedIds contentIds,
         Lsn erasureLsn,
-        boolean logLayout) {
+        boolean logLayout,
+        boolean blockSummaries) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
     /** A local block has only segments, and a remote block has only objects. */
@@ -72,7 +77,8 @@ public record StreamManifest(
             boolean sealed,
             List<ListedSegment> segments,
             List<SegmentObject> objects,
-            List<DeletedEvents> deleted) {}
+            List<DeletedEvents> deleted,
+            @Nullable SummaryObject summary) {}
 
     /**
      * A segment file.
@@ -97,6 +103,7 @@ public record StreamManifest(
     private static final int VERSION_ERASURE = 4;
     private static final int VERSION_CONTENT_IDS = 5;
     private static final int VERSION_LOG_LAYOUT = 6;
+    private static final int VERSION_BLOCK_SUMMARIES = 7;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -122,6 +129,7 @@ public record StreamManifest(
         if (!erasureLsn.equals(Lsn.NONE)) version = VERSION_ERASURE;
         if (contentIds.records().hasRemaining()) version = VERSION_CONTENT_IDS;
         if (logLayout) version = VERSION_LOG_LAYOUT;
+        if (blockSummaries) version = VERSION_BLOCK_SUMMARIES;
         out.writeInt(version);
         out.writeLong(generation);
         out.writeLong(lsn.value());
@@ -133,6 +141,10 @@ public record StreamManifest(
             for (ListedBlock block : stream.blocks) {
                 write(block, version >= VERSION_REMOTE, out);
                 if (version >= VERSION_ERASURE) write(block.deleted, out);
+                if (version >= VERSION_BLOCK_SUMMARIES) {
+                    out.writeBoolean(block.summary != null);
+                    if (block.summary != null) block.summary.writeTo(out);
+                }
             }
         }
         if (version >= VERSION_IDS) eventIds.writeTo(out, logLayout);
@@ -193,7 +205,7 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version < VERSION_LOCAL || version > VERSION_LOG_LAYOUT) {
+        if (version < VERSION_LOCAL || version > VERSION_BLOCK_SUMMARIES) {
             throw new StorageOpenException(
                     ProductVersion.cannotRead("the manifest " + file, version));
         }
@@ -218,7 +230,15 @@ public record StreamManifest(
                         ? SavedIds.readFrom(in, logLayout, file, isLost)
                         : SavedIds.EMPTY;
         return new StreamManifest(
-                generation, lsn, lastSequence, streams, ids, contentIds, erasureLsn, logLayout);
+                generation,
+                lsn,
+                lastSequence,
+                streams,
+                ids,
+                contentIds,
+                erasureLsn,
+                logLayout,
+                version >= VERSION_BLOCK_SUMMARIES);
     }
 
     private static ListedBlock readBlock(DataInputStream in, int version) throws IOException {
@@ -244,7 +264,10 @@ public record StreamManifest(
                 sealed,
                 segments,
                 objects,
-                deleted);
+                deleted,
+                version >= VERSION_BLOCK_SUMMARIES && in.readBoolean()
+                        ? SummaryObject.readFrom(in)
+                        : null);
     }
 
     private static DeletedEvents readDeleted(DataInputStream in) throws IOException {

@@ -7,6 +7,7 @@ import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.WordKeys;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * The structure of an event: its fields in their order, and its raw line with a hole for each field
@@ -128,13 +129,18 @@ final class RowTemplate {
 
     /** Returns false only if no word of a line can cross the edge of a hole. */
     boolean maySplitWords() {
+        return maySplit(character -> WordKeys.isInWord((byte) character));
+    }
+
+    /** Returns false only if no run of the given characters can cross the edge of a hole. */
+    boolean maySplit(IntPredicate isInRun) {
         for (int i = 0; i <= holeColumns.length; i++) {
             boolean followsHole = i > 0;
             boolean precedesHole = i < holeColumns.length;
             if (literalStarts[i] == literalEnds[i]) {
                 if (followsHole && precedesHole) return true;
-            } else if ((followsHole && WordKeys.isInWord(bytes[literalStarts[i]]))
-                    || (precedesHole && WordKeys.isInWord(bytes[literalEnds[i] - 1]))) {
+            } else if ((followsHole && isInRun.test(bytes[literalStarts[i]]))
+                    || (precedesHole && isInRun.test(bytes[literalEnds[i] - 1]))) {
                 return true;
             }
         }

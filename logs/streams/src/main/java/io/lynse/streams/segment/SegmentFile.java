@@ -125,6 +125,13 @@ public final class SegmentFile implements AutoCloseable {
                 });
     }
 
+    /** Returns the last {@link SegmentIndex#tailBytes} bytes, which include the chunk index. */
+    public byte[] tail() throws IOException {
+        var tail = new byte[SegmentIndex.tailBytes(description)];
+        readForMaintenance(() -> input.read(description.bytes() - tail.length, tail, tail.length));
+        return tail;
+    }
+
     private static int crc32(SegmentInput input, LongConsumer onBytesRead) throws IOException {
         var crc = new CRC32();
         long length = input.length();

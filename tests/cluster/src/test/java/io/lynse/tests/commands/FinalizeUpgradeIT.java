@@ -92,6 +92,7 @@ class FinalizeUpgradeIT {
             assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
         // With a manifest of release 0.6.0, a crash after the installation leaves these markers.
+        Files.delete(directory.resolve("b/finalized-" + FormatLevel.BLOCK_SUMMARIES.number()));
         Files.delete(directory.resolve("b/finalized-" + FormatLevel.MANY_COLLECTIONS.number()));
         Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT.number()));
         Files.write(directory.resolve("b/restoring"), new byte[0]);
