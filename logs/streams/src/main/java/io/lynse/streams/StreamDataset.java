@@ -50,6 +50,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -259,6 +260,11 @@ public final class StreamDataset implements Dataset, EventSource {
     /** Returns the number of streams that count toward the limit. Does not block. */
     public int streamCount() {
         return table.streamCount();
+    }
+
+    /** Returns the time of the newest event in the object store, if any. Does not block. */
+    public OptionalLong newestRemoteEventNanos() {
+        return table.newestRemoteEventNanos();
     }
 
     /** Returns the number of sealed blocks that are not in the object store. */

@@ -115,6 +115,20 @@ public final class ClusterHealth {
                         || hasChecksumMismatch(group, member.uri()));
     }
 
+    /**
+     * Returns whether the last probes show that a group has log events of this time or later in the
+     * object store.
+     */
+    public boolean hasRemoteEventsSince(ShardGroupImage group, long timeNanos) {
+        for (MemberImage member : group.activeMembers()) {
+            NodeStatus status = nodes.get(member.uri());
+            NodeReport report = status == null || !status.isHealthy() ? null : status.report();
+            Long newest = report == null ? null : report.newestRemoteEventNanos();
+            if (newest != null && newest >= timeNanos) return true;
+        }
+        return false;
+    }
+
     public void put(GroupStatus status) {
         groups.put(status.group(), status);
     }

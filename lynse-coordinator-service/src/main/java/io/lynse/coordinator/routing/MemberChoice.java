@@ -15,11 +15,14 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The member that served the previous step or page.
- *   <li>For a search, the primary, which needs no confirmation from another member.
- *   <li>The member in this process, unless the read is an approximate search. Its pages can arrive
- *       at different coordinators, which must all choose the same member.
- *   <li>The first member by rendezvous hashing. An approximate search hashes its vector. Other
- *       reads hash a random key, and take the less busy of the first two members.
+ *   <li>For a search, the primary, which needs no confirmation from another member. A log query
+ *       that reaches the object store also uses the primary, so that only one node caches the
+ *       group's blocks.
+ *   <li>The member in this process, unless all coordinators must choose the same member, as for the
+ *       pages of an approximate search.
+ *   <li>The first member by rendezvous hashing. An approximate search hashes its vector, and a read
+ *       from the object store its group. Other reads hash a random key, and take the less busy of
+ *       the first two members.
  * </ol>
  */
 final class MemberChoice {
@@ -59,13 +62,16 @@ final class MemberChoice {
         NONE,
         /** The first page of an approximate search. */
         PREFERRED,
-        /** A later page or step of an approximate search. It stays on a busy or slow member. */
+        /**
+         * A later page or step of an approximate search, or a read from the object store. It stays
+         * on a busy or slow member.
+         */
         REQUIRED
     }
 
     /**
      * @param previous the address of the member that served the previous step or page, or null
-     * @param primary the primary if the read is a search, otherwise null
+     * @param primary the primary if the read prefers it, otherwise null
      */
     record Read(
             Affinity affinity,

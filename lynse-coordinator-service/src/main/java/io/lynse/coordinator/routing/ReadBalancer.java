@@ -106,6 +106,14 @@ final class ReadBalancer {
         private MemberChoice.Read read(long now) {
             ApproximateSearch search = kind.approximate();
             LastRead last = context.lastRead(group);
+            if (kind.workload() == Workload.REMOTE_EVENTS) {
+                // A step that read only local events may have run on any member.
+                String previous =
+                        last != null && Objects.equals(last.affinityKey(), groupKey())
+                                ? last.member()
+                                : null;
+                return new MemberChoice.Read(Affinity.REQUIRED, groupKey(), previous, primary);
+            }
             if (search == null) {
                 return new MemberChoice.Read(
                         Affinity.NONE,
@@ -113,7 +121,7 @@ final class ReadBalancer {
                         last == null ? null : last.member(),
                         kind.workload() == Workload.SEARCH ? primary : null);
             }
-            if (last != null && Objects.equals(last.searchKey(), search.key()))
+            if (last != null && Objects.equals(last.affinityKey(), search.key()))
                 return new MemberChoice.Read(
                         Affinity.REQUIRED, search.key(), last.member(), primary);
             return new MemberChoice.Read(
@@ -121,6 +129,11 @@ final class ReadBalancer {
                     search.key(),
                     moved.find(group, search, now),
                     primary);
+        }
+
+        /** Is equal on all coordinators, so they replace an unready primary by the same member. */
+        private int groupKey() {
+            return group.value().hashCode();
         }
 
         private MemberLoad load(MemberImage member) {
@@ -164,6 +177,10 @@ final class ReadBalancer {
 
         /** Records the member whose result the client receives. */
         void onServed(MemberImage member) {
+            if (kind.workload() == Workload.REMOTE_EVENTS) {
+                context.recordRead(group, new LastRead(member.uri(), groupKey()));
+                return;
+            }
             ApproximateSearch search = kind.approximate();
             if (search == null) {
                 LastRead last = context.lastRead(group);

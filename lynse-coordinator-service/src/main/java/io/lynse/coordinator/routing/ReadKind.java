@@ -19,12 +19,18 @@ public record ReadKind(Workload workload, @Nullable ApproximateSearch approximat
 
     public static final ReadKind BULK = new ReadKind(Workload.BULK, null);
     public static final ReadKind EVENTS = new ReadKind(Workload.EVENTS, null);
+    public static final ReadKind REMOTE_EVENTS = new ReadKind(Workload.REMOTE_EVENTS, null);
 
     public enum Workload {
         LOOKUP,
         SEARCH,
         /** One step of a log query. */
         EVENTS,
+        /**
+         * One step of a log query whose time range reaches the object store. It is never hedged,
+         * because the second member would download the same blocks.
+         */
+        REMOTE_EVENTS,
         /** A read whose response can be large. It is never hedged. */
         BULK
     }

@@ -7,6 +7,7 @@ import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.routing.ReadKind;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
@@ -103,9 +104,17 @@ public final class ClusterLogBackend
 
     @Override
     public List<QueryShard> shards() {
-        return groupIds().stream()
-                .<QueryShard>map(id -> new GroupQueryShard(id, groups, this::hasStreams, null))
-                .toList();
+        return groupIds().stream().map(this::shard).toList();
+    }
+
+    private QueryShard shard(ShardGroupId id) {
+        return new GroupQueryShard(
+                id,
+                groups,
+                this::hasStreams,
+                time -> health.hasRemoteEventsSince(authority.image().group(id), time),
+                null,
+                ReadKind.EVENTS);
     }
 
     @Override

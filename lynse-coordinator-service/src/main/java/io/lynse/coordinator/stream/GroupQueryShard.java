@@ -15,17 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Runs the requests of the query engine on one shard group, with retries on its other members.
  *
+ * @param hasRemoteEventsSince tests whether the group has events of a time or later in the object
+ *     store
  * @param query the context that the calls of one client query share, or null to call the primary
  */
 record GroupQueryShard(
         ShardGroupId group,
         GroupCalls groups,
         BooleanSupplier hasStreams,
-        @Nullable ReadContext query)
+        LongPredicate hasRemoteEventsSince,
+        @Nullable ReadContext query,
+        ReadKind kind)
         implements QueryShard {
     @Override
     public String name() {
@@ -35,7 +40,23 @@ record GroupQueryShard(
     @Override
     public QueryShard forQuery(ReadContext.From from) {
         return new GroupQueryShard(
-                group, groups, hasStreams, new ReadContext(ReadContext.Consistency.DEFAULT, from));
+                group,
+                groups,
+                hasStreams,
+                hasRemoteEventsSince,
+                new ReadContext(ReadContext.Consistency.DEFAULT, from),
+                kind);
+    }
+
+    @Override
+    public QueryShard readingSince(long minTimeNanos) {
+        return new GroupQueryShard(
+                group,
+                groups,
+                hasStreams,
+                hasRemoteEventsSince,
+                query,
+                hasRemoteEventsSince.test(minTimeNanos) ? ReadKind.REMOTE_EVENTS : ReadKind.EVENTS);
     }
 
     @Override
@@ -66,7 +87,7 @@ record GroupQueryShard(
         var download = new SingleDownload(reserve);
         return groups.read(
                 group,
-                ReadKind.EVENTS,
+                kind,
                 AttemptTimeouts.until(deadline),
                 context,
                 deadline,

@@ -600,7 +600,8 @@ class FailoverPolicyTest {
                         CredentialStatus.UNKNOWN,
                         null,
                         null,
-                        MappingUsage.UNLIMITED),
+                        MappingUsage.UNLIMITED,
+                        null),
                 new Epoch(7),
                 DETECTION);
     }

@@ -167,7 +167,8 @@ class NodeStatusTest {
                         CredentialStatus.UNKNOWN,
                         null,
                         null,
-                        MappingUsage.UNLIMITED),
+                        MappingUsage.UNLIMITED,
+                        null),
                 "");
     }
 }

@@ -82,6 +82,16 @@ class ReadReadinessTest {
         assertThat(health.isReadyForReads(GROUP, B, new CollectionId(8))).isTrue();
     }
 
+    @Test
+    void anyMemberCanReportTheEventsInTheObjectStore() {
+        probe(A, reply());
+        assertThat(health.hasRemoteEventsSince(GROUP, Long.MIN_VALUE)).isFalse();
+
+        probe(B, reply().setNewestRemoteEventNanos(0));
+        assertThat(health.hasRemoteEventsSince(GROUP, 0)).isTrue();
+        assertThat(health.hasRemoteEventsSince(GROUP, 1)).isFalse();
+    }
+
     private boolean isReadyAfter(ProbeReply.Builder reply) {
         probe(B, reply);
         return health.isReadyForReads(GROUP, B, null);

@@ -74,7 +74,8 @@ class StallDetectorTest {
                         CredentialStatus.UNKNOWN,
                         null,
                         null,
-                        MappingUsage.UNLIMITED);
+                        MappingUsage.UNLIMITED,
+                        null);
         return new NodeStatus(
                 cluster.view().image().group(inSync.group()).members().getLast(),
                 state,

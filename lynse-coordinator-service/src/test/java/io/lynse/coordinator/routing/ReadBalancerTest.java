@@ -137,6 +137,50 @@ class ReadBalancerTest {
                 .isNull();
     }
 
+    @Test
+    void readsOfTheObjectStoreStayOnABusyAndSlowPrimaryWithoutAHedge() {
+        reports.unresponsive().add(A.uri());
+        for (int i = 0; i < 100; i++) read(ReadKind.REMOTE_EVENTS, context());
+        reports.unresponsive().clear();
+        latencyMillis.put(A, 500L);
+        for (int i = 0; i < 100; i++) {
+            Route route = route(ReadKind.REMOTE_EVENTS, context());
+            route.begin(A);
+            assertThat(route.hedge()).isNull();
+            assertThat(read(ReadKind.REMOTE_EVENTS, context())).isEqualTo(A);
+        }
+    }
+
+    @Test
+    void allCoordinatorsReadTheObjectStoreThroughTheSameMember() {
+        assertThat(choicesOfEqualNodes(ReadKind.EVENTS)).containsExactly(A, B, C);
+        assertThat(choicesOfEqualNodes(ReadKind.REMOTE_EVENTS)).containsOnly(A);
+
+        reports.unresponsive().add(A.uri());
+        assertThat(Set.copyOf(choicesOfEqualNodes(ReadKind.REMOTE_EVENTS)))
+                .hasSize(1)
+                .doesNotContain(A);
+    }
+
+    @Test
+    void aQueryStaysOnAReplicaOnlyIfThatReplicaHasReadTheObjectStoreForIt() {
+        ReadContext query = context();
+        route(ReadKind.EVENTS, query).onServed(B);
+        assertThat(read(ReadKind.REMOTE_EVENTS, query)).isEqualTo(A);
+
+        route(ReadKind.REMOTE_EVENTS, query).onServed(C); // as after a failure of the primary
+        assertThat(read(ReadKind.REMOTE_EVENTS, query)).isEqualTo(C);
+        assertThat(read(ReadKind.REMOTE_EVENTS, context())).isEqualTo(A);
+    }
+
+    private List<MemberImage> choicesOfEqualNodes(ReadKind kind) {
+        return GROUP.activeMembers().stream()
+                .map(local -> new ReadRouting(From.ANY, local.uri()::equals, (_, _, _) -> true))
+                .map(routing -> new ReadBalancer(routing, reports, () -> now))
+                .map(each -> Objects.requireNonNull(each.route(GROUP, kind, context())).first())
+                .toList();
+    }
+
     /** Sends searches to the replicas, as hedges and overload do. */
     private void measureReplicas() {
         coldIndexes.add(A);

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Reads the log streams of one replica. Each call looks up the dataset, because a rebuild replaces
@@ -103,6 +104,15 @@ public final class ReplicaStreams {
             return events().streamCount();
         } catch (LynseException quarantined) {
             return 0;
+        }
+    }
+
+    /** Returns the time of the newest event in the object store, if any. Does not block. */
+    public OptionalLong newestRemoteEventNanos() {
+        try {
+            return events().newestRemoteEventNanos();
+        } catch (LynseException quarantined) {
+            return OptionalLong.empty();
         }
     }
 

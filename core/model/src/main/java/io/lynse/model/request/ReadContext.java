@@ -46,9 +46,10 @@ public final class ReadContext {
      * The latest call of this request to a shard group.
      *
      * @param member the address of the member that served it
-     * @param searchKey identifies the approximate search that ran on the member, or null
+     * @param affinityKey identifies the reads that must stay on the member, such as the steps of
+     *     one approximate search, or null
      */
-    public record LastRead(String member, @Nullable Integer searchKey) {}
+    public record LastRead(String member, @Nullable Integer affinityKey) {}
 
     private final Consistency consistency;
     private final From from;

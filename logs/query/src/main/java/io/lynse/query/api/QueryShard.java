@@ -22,6 +22,14 @@ public interface QueryShard {
     }
 
     /**
+     * Returns this shard for a request that reads no event before the given time. The time only
+     * affects the choice of a member.
+     */
+    default QueryShard readingSince(long minTimeNanos) {
+        return this;
+    }
+
+    /**
      * Runs a request on a member that has applied every acknowledged write. Blocks. A request
      * changes nothing, so it may be retried on another member. A shard that cannot be reached
      * throws LynseException with Unavailable.

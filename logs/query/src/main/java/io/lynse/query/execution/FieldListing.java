@@ -48,6 +48,11 @@ final class FieldListing {
         }
 
         @Override
+        public QueryShard readingSince(long minTimeNanos) {
+            return new CompatibleShard(shard.readingSince(minTimeNanos));
+        }
+
+        @Override
         public byte[] execute(byte[] request, Deadline deadline) {
             return execute(request, _ -> {}, deadline);
         }

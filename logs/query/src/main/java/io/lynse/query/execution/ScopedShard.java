@@ -20,6 +20,11 @@ record ScopedShard(QueryShard shard, NamePatterns streams) implements QueryShard
     }
 
     @Override
+    public QueryShard readingSince(long minTimeNanos) {
+        return new ScopedShard(shard.readingSince(minTimeNanos), streams);
+    }
+
+    @Override
     public byte[] execute(byte[] request, Deadline deadline) {
         return shard.execute(new ScopedRequest(streams, request).encode(), deadline);
     }

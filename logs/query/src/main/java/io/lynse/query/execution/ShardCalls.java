@@ -53,6 +53,9 @@ final class ShardCalls {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Reply(QueryShard shard, byte[] response, @Nullable Throwable failure) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record EncodedRequest(byte[] bytes, long minTimeNanos) {}
+
     /** Creates calls for small responses, which must succeed while queries use all memory. */
     ShardCalls(List<QueryShard> shards, boolean allowPartial, Deadline deadline) {
         this(shards, allowPartial, new QueryBudget(MemoryBudget.unlimited(), deadline));
@@ -84,8 +87,10 @@ final class ShardCalls {
                 .collect(Collectors.toSet());
     }
 
-    private byte[] encode(ShardRequest request, Set<Long> skipped) {
-        return new PartialRequest(request, allowPartial ? skipped : null).encode();
+    private EncodedRequest encode(ShardRequest request, Set<Long> skipped) {
+        return new EncodedRequest(
+                new PartialRequest(request, allowPartial ? skipped : null).encode(),
+                request.minTimeNanos());
     }
 
     /**
@@ -93,7 +98,7 @@ final class ShardCalls {
      * thread, as it arrives. It gets nothing for a shard that has no streams or is skipped.
      */
     void callAll(ShardRequest request, BiConsumer<QueryShard, ValueInput> consumer) {
-        byte[] encoded = encode(request, Set.of());
+        EncodedRequest encoded = encode(request, Set.of());
         call(shards, _ -> encoded, _ -> {}, consumer);
     }
 
@@ -121,7 +126,7 @@ final class ShardCalls {
 
     private void call(
             List<QueryShard> shards,
-            Function<QueryShard, byte[]> requests,
+            Function<QueryShard, EncodedRequest> requests,
             Consumer<Reply> check,
             BiConsumer<QueryShard, ValueInput> consumer) {
         var round = new CountDownLatch(shards.size());
@@ -130,7 +135,7 @@ final class ShardCalls {
         try (var memory = new ReplyMemory(budget, shards.size())) {
             QueryWork.releaseCore();
             for (QueryShard shard : shards) {
-                byte[] encoded = requests.apply(shard);
+                EncodedRequest encoded = requests.apply(shard);
                 Runnable call =
                         () -> {
                             try {
@@ -186,7 +191,7 @@ final class ShardCalls {
     }
 
     /** Repeats the request while the object store fails. */
-    private Reply send(QueryShard shard, byte[] request, ReplyMemory memory) {
+    private Reply send(QueryShard shard, EncodedRequest request, ReplyMemory memory) {
         Reply reply = sendOnce(shard, request, memory, deadline);
         if (!StoreRetry.isRetryable(reply.failure)) return reply;
         long remaining = deadline.remainingNanos();
@@ -207,11 +212,15 @@ final class ShardCalls {
     }
 
     private static Reply sendOnce(
-            QueryShard shard, byte[] request, ReplyMemory memory, Deadline deadline) {
+            QueryShard shard, EncodedRequest request, ReplyMemory memory, Deadline deadline) {
         try {
             return new Reply(
                     shard,
-                    shard.execute(request, bytes -> memory.reserve(shard.name(), bytes), deadline),
+                    shard.readingSince(request.minTimeNanos)
+                            .execute(
+                                    request.bytes,
+                                    bytes -> memory.reserve(shard.name(), bytes),
+                                    deadline),
                     null);
         } catch (RuntimeException | Error failure) {
             return new Reply(shard, new byte[0], failure);

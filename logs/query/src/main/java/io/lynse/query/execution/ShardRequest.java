@@ -223,6 +223,22 @@ sealed interface ShardRequest {
         }
     }
 
+    /**
+     * Returns the start of the time range, or Long.MAX_VALUE if the request reads no events or only
+     * new ones.
+     */
+    default long minTimeNanos() {
+        return switch (this) {
+            case Aggregate aggregate -> aggregate.scope.minTimeNanos;
+            case Groups groups -> groups.scope.minTimeNanos;
+            case Page page -> page.scope.minTimeNanos;
+            case FindFields find -> find.scope.minTimeNanos;
+            case FindDeletion find -> find.scope.minTimeNanos;
+            case Fields _, FrequentFields _ -> Long.MIN_VALUE;
+            case Live _, Expiring _, Blocks _, Streams _ -> Long.MAX_VALUE;
+        };
+    }
+
     private static int version(Scope scope) {
         QueryEnvironment environment = scope.environment;
         if (environment.results().isEmpty())

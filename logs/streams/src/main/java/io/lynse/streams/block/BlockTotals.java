@@ -4,6 +4,8 @@ import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.segment.SegmentDescription;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The totals of some blocks. A search of a {@link BlockTree} skips subtrees by their totals.
  *
@@ -13,6 +15,9 @@ import io.lynse.streams.segment.SegmentDescription;
  * @param oldestArrivalMillis the lowest {@link EventBlock#lastArrivalMillis}
  * @param pairBytesMin the lowest limit of raw bytes that two adjacent local segments of a block
  *     both meet, or Long.MAX_VALUE if there is no such pair
+ * @param newestRemoteEventNanos the time of the newest event in the object store, or
+ *     Long.MIN_VALUE. It is at most the arrival of its block, so that a wrong timestamp does not
+ *     move it far.
  */
 public record BlockTotals(
         Extent extent,
@@ -26,10 +31,23 @@ public record BlockTotals(
         int pendingBlocks,
         int deletions,
         long oldestArrivalMillis,
-        long pairBytesMin) {
+        long pairBytesMin,
+        long newestRemoteEventNanos) {
     static final BlockTotals NONE =
             new BlockTotals(
-                    Extent.EMPTY, 0, 0, 0, 0, 0, 0, 0, 0, 0, Long.MAX_VALUE, Long.MAX_VALUE);
+                    Extent.EMPTY,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    Long.MAX_VALUE,
+                    Long.MAX_VALUE,
+                    Long.MIN_VALUE);
 
     static BlockTotals of(EventBlock block) {
         Extent extent = block.bufferExtent();
@@ -44,6 +62,7 @@ public record BlockTotals(
             pairBytesMin = Math.min(pairBytesMin, Math.max(previousBytes, file.rawBytes()));
             previousBytes = file.rawBytes();
         }
+        long arrivalNanos = TimeUnit.MILLISECONDS.toNanos(block.lastArrivalMillis());
         return new BlockTotals(
                 extent,
                 block.bufferedEvents(),
@@ -56,7 +75,8 @@ public record BlockTotals(
                 block.sealed() && !block.isRemote() ? 1 : 0,
                 block.deleted().size(),
                 block.lastArrivalMillis(),
-                block.isRemote() ? Long.MAX_VALUE : pairBytesMin);
+                block.isRemote() ? Long.MAX_VALUE : pairBytesMin,
+                block.isRemote() ? Math.min(extent.maxTimeNanos(), arrivalNanos) : Long.MIN_VALUE);
     }
 
     BlockTotals plus(BlockTotals other) {
@@ -72,7 +92,8 @@ public record BlockTotals(
                 pendingBlocks + other.pendingBlocks,
                 deletions + other.deletions,
                 Math.min(oldestArrivalMillis, other.oldestArrivalMillis),
-                Math.min(pairBytesMin, other.pairBytesMin));
+                Math.min(pairBytesMin, other.pairBytesMin),
+                Math.max(newestRemoteEventNanos, other.newestRemoteEventNanos));
     }
 
     public boolean hasMemtables() {

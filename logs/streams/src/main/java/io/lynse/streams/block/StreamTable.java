@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -131,6 +132,15 @@ public final class StreamTable implements AutoCloseable {
     /** Returns the number of streams. Takes no lock, because a probe must not wait for an entry. */
     public int streamCount() {
         return streams.size();
+    }
+
+    /** Returns {@link BlockTotals#newestRemoteEventNanos} of all streams. Takes no lock. */
+    public OptionalLong newestRemoteEventNanos() {
+        return streams.values().stream()
+                .map(BlockTree::totals)
+                .filter(BlockTotals::hasRemoteBlocks)
+                .mapToLong(BlockTotals::newestRemoteEventNanos)
+                .max();
     }
 
     /** Returns the first name that would exceed {@link #STREAMS_MAX}, or null if all fit. */

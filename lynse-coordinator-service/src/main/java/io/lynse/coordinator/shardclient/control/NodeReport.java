@@ -61,6 +61,8 @@ import java.util.stream.Collectors;
  * @param declarationsHash the hash of its index declarations, or null if its version accepts none
  * @param resources null if the node does not report them
  * @param mappings unlimited unless the node reports that it is near its limit
+ * @param newestRemoteEventNanos the time of its newest log event in the object store, or null if it
+ *     has none or its version does not report it
  */
 public record NodeReport(
         NodeId nodeId,
@@ -97,7 +99,8 @@ public record NodeReport(
         CredentialStatus credentials,
         @Nullable Long declarationsHash,
         @Nullable Resources resources,
-        MappingUsage mappings) {
+        MappingUsage mappings,
+        @Nullable Long newestRemoteEventNanos) {
 
     /**
      * The heap usage of the node's process, and the free space of its data directory (-1 if
@@ -164,6 +167,7 @@ public record NodeReport(
                 reply.hasMappings()
                         ? new MappingUsage(
                                 reply.getMappings().getUsed(), reply.getMappings().getLimit())
-                        : MappingUsage.UNLIMITED);
+                        : MappingUsage.UNLIMITED,
+                reply.hasNewestRemoteEventNanos() ? reply.getNewestRemoteEventNanos() : null);
     }
 }

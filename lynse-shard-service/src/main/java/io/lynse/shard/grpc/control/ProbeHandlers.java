@@ -227,6 +227,8 @@ public final class ProbeHandlers {
                         .addAllColdCollections(cold)
                         .setDeclarationsHash(declarations.hash())
                         .setStaleCalls(staleEpochCounter.count());
+        if (streams != null)
+            streams.newestRemoteEventNanos().ifPresent(response::setNewestRemoteEventNanos);
         MappingUsage mappings = MappingBudget.ofThisProcess().usage();
         if (mappings.isNearLimit())
             response.getMappingsBuilder().setUsed(mappings.used()).setLimit(mappings.limit());
