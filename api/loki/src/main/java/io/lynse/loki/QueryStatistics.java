@@ -1,5 +1,8 @@
 package io.lynse.loki;
 
+import io.lynse.http.running.RunningQuery;
+import io.lynse.model.request.StoreReads;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -25,6 +28,15 @@ final class QueryStatistics {
         summary.put("totalLinesProcessed", scannedLines);
         summary.put("execTime", seconds);
         summary.put("totalEntriesReturned", results);
-        return Map.of("summary", summary);
+        StoreReads reads = RunningQuery.currentControl().storeReads();
+        if (reads.isEmpty()) return Map.of("summary", summary);
+        // Loki downloads each chunk with one GET, so its clients show the GETs under that name.
+        var store =
+                Map.of(
+                        "totalChunksDownloaded",
+                        reads.gets(),
+                        "chunk",
+                        Map.of("compressedBytes", reads.bytes()));
+        return Map.of("summary", summary, "querier", Map.of("store", store));
     }
 }

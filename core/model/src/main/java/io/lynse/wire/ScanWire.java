@@ -3,15 +3,17 @@ package io.lynse.wire;
 import io.grpc.Metadata;
 import io.grpc.protobuf.ProtoUtils;
 import io.lynse.model.request.SearchProfile;
+import io.lynse.model.request.StoreReads;
 import io.lynse.model.request.UnindexedScans;
 import io.lynse.wire.v1.PlanReport;
 import io.lynse.wire.v1.ScanReport;
+import io.lynse.wire.v1.StoreReadReport;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a query's {@link UnindexedScans} and {@link SearchProfile} from a shard to the
- * coordinator.
+ * Carries a query's {@link UnindexedScans}, {@link StoreReads} and {@link SearchProfile} from a
+ * shard to the coordinator.
  */
 public final class ScanWire {
 
@@ -30,6 +32,12 @@ public final class ScanWire {
                     "lynse-plan-bin",
                     ProtoUtils.metadataMarshaller(PlanReport.getDefaultInstance()));
 
+    /** Only a call that has read from the object store ends with this trailer. */
+    public static final Metadata.Key<StoreReadReport> STORE_READS_TRAILER =
+            Metadata.Key.of(
+                    "lynse-store-reads-bin",
+                    ProtoUtils.metadataMarshaller(StoreReadReport.getDefaultInstance()));
+
     private ScanWire() {}
 
     public static ScanReport encode(UnindexedScans scans) {
@@ -41,6 +49,14 @@ public final class ScanWire {
 
     public static UnindexedScans decode(ScanReport report) {
         return new UnindexedScans(report.getRows(), report.getMissingIndexesList());
+    }
+
+    public static StoreReadReport encodeStoreReads(StoreReads reads) {
+        return StoreReadReport.newBuilder().setGets(reads.gets()).setBytes(reads.bytes()).build();
+    }
+
+    public static StoreReads decodeStoreReads(StoreReadReport report) {
+        return new StoreReads(report.getGets(), report.getBytes());
     }
 
     public static PlanReport encodePlan(SearchProfile profile) {

@@ -304,6 +304,17 @@ class LogCommandsIT {
         assertThat(err.toString().lines()).contains("Hint: No field. Try b.");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--limit=1", "--all"})
+    void queryPrintsItsDownloadsOnStandardError(String option) {
+        String meta = "{\"store_gets\":12,\"store_bytes\":1500000}";
+        respond(QUERY, 200, "{\"data\":{\"events\":[],\"total\":0},\"meta\":" + meta + "}");
+        respond(STREAM, 200, "{\"__meta\":" + meta + "}\n");
+        assertThat(run("query", "a=1", option, "--format", "json")).isZero();
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString()).contains("1.5 MB", "12 GETs");
+    }
+
     @Test
     void queryPrintsAnAggregateAsJsonLines() {
         respond(

@@ -8,6 +8,7 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.running.RunningQuery;
+import io.lynse.model.request.StoreReads;
 import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
@@ -171,6 +172,11 @@ final class QueryRoutes {
         var meta = new LinkedHashMap<String, Object>();
         meta.put("took_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         meta.put("scanned", outcome.scanned());
+        StoreReads reads = RunningQuery.currentControl().storeReads();
+        if (!reads.isEmpty()) {
+            meta.put("store_gets", reads.gets());
+            meta.put("store_bytes", reads.bytes());
+        }
         if (outcome.approximate()) meta.put("approximate", true);
         if (outcome.isPartial()) {
             meta.put("partial", true);

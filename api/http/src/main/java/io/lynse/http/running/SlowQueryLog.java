@@ -1,5 +1,6 @@
 package io.lynse.http.running;
 
+import io.lynse.model.request.StoreReads;
 import io.lynse.model.request.UnindexedScans;
 
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,12 @@ record SlowQueryLog(Duration threshold) {
                     event.addKeyValue("unindexed_rows", scans.rows())
                             .addKeyValue(
                                     "missing_indexes", String.join(",", scans.missingIndexes()));
+        }
+        StoreReads reads = query.control().storeReads();
+        if (!reads.isEmpty()) {
+            event =
+                    event.addKeyValue("store_gets", reads.gets())
+                            .addKeyValue("store_bytes", reads.bytes());
         }
         addIfPresent(event, "query", details.text())
                 .addKeyValue("millis", age.toMillis())

@@ -47,6 +47,8 @@ Log queries:
       meta: {took_ms: number, scanned: integer, query_id: string, approximate~: boolean, partial~: boolean, shards_total~: integer, shards_failed~: integer,
              blocks_failed~: integer, failed_blocks~: [{shard: string, index: string, events: integer, earliest: string, latest: string, object: string}],
              deleted~: integer, matched~: integer,
+             store_gets~: {type: integer, description: The GET requests to the object store. Absent if the query sent none.},
+             store_bytes~: {type: integer, description: The bytes that those requests downloaded.},
              hints~: [{code: string, message: string, suggestion: string}]}
   shared:
     - &logQuery {q: LogQuery, from~: Time, to~: Time, allow_partial: *off,

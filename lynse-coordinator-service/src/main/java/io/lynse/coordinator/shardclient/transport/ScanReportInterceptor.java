@@ -13,8 +13,9 @@ import io.lynse.model.request.QueryControl;
 import io.lynse.model.request.SearchProfile;
 import io.lynse.wire.ScanWire;
 import io.lynse.wire.v1.ScanReport;
+import io.lynse.wire.v1.StoreReadReport;
 
-/** Adds the scans and the plan in a call's trailers to the query that made the call. */
+/** Adds the costs and the plan in a call's trailers to the query that made the call. */
 record ScanReportInterceptor(QueryControl query) implements ClientInterceptor {
 
     @Override
@@ -36,6 +37,8 @@ record ScanReportInterceptor(QueryControl query) implements ClientInterceptor {
                 try {
                     ScanReport report = trailers.get(ScanWire.TRAILER);
                     if (report != null) query.addUnindexedScans(ScanWire.decode(report));
+                    StoreReadReport reads = trailers.get(ScanWire.STORE_READS_TRAILER);
+                    if (reads != null) query.addStoreReads(ScanWire.decodeStoreReads(reads));
                     if (status.isOk() && query.profile() instanceof SearchProfile profile)
                         ScanWire.addPlan(trailers.get(ScanWire.PLAN_TRAILER), profile);
                 } catch (IllegalArgumentException malformed) {

@@ -15,6 +15,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.QueryControl;
 import io.lynse.model.request.SearchProfile;
+import io.lynse.model.request.StoreReads;
 import io.lynse.model.request.UnindexedScans;
 import io.lynse.wire.QueryOwner;
 import io.lynse.wire.ScanWire;
@@ -27,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * Rejects data path calls that have no deadline, because they could hold threads and memory
  * forever. Health checks and reflection are exempt, because tools may not set a deadline.
  *
- * <p>Each accepted call has one {@link QueryControl}, whose scans are reported in a trailer.
+ * <p>Each accepted call has one {@link QueryControl}, whose costs are reported in trailers.
  */
 public final class Deadlines implements ServerInterceptor {
 
@@ -63,6 +64,9 @@ public final class Deadlines implements ServerInterceptor {
             public void close(Status status, Metadata trailers) {
                 UnindexedScans scans = query.unindexedScans();
                 if (!scans.isEmpty()) trailers.put(ScanWire.TRAILER, ScanWire.encode(scans));
+                StoreReads reads = query.storeReads();
+                if (!reads.isEmpty())
+                    trailers.put(ScanWire.STORE_READS_TRAILER, ScanWire.encodeStoreReads(reads));
                 if (query.profile() instanceof SearchProfile profile)
                     trailers.put(ScanWire.PLAN_TRAILER, ScanWire.encodePlan(profile));
                 super.close(status, trailers);

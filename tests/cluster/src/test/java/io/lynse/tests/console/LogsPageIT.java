@@ -171,6 +171,26 @@ class LogsPageIT {
     }
 
     @Test
+    void theTableShowsTheReadsFromTheObjectStoreInBothLanguages() {
+        open("from page-none", storedHour()).waitForText("The query has no results");
+        browser.script(
+                """
+                const original = fetch;
+                window.fetch = async (url, request) => {
+                  const body = await (await original(url, request)).json();
+                  if (body.meta) Object.assign(body.meta, { store_gets: 12, store_bytes: 500 });
+                  const store = { totalChunksDownloaded: 7, chunk: { compressedBytes: 300 } };
+                  if (body.data?.stats) body.data.stats.querier = { store };
+                  return Response.json(body);
+                };
+                """);
+        editor.type("from page-web", Keys.ENTER);
+        browser.waitForText("#row-count", "500 B from the object store with 12 GETs");
+        editor.type("{index=\"page-web\"}", Keys.ENTER);
+        browser.waitForText("#row-count", "300 B from the object store with 7 GETs");
+    }
+
+    @Test
     void theLiveTailPausesAndKeepsOnlyTheNewestEvents() throws IOException {
         ingestLive(0, 1);
         open("from page-live", "&view=tail").waitForText(FIRST_EVENT, "live 0");

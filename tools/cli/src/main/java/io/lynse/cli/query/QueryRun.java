@@ -4,6 +4,7 @@ import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.TerminalText;
+import io.lynse.text.Quantities;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +69,12 @@ final class QueryRun {
         if (defaultFrom != null) parameters.putIfAbsent("from", defaultFrom);
         try (LogsClient client = connect()) {
             if (rowsMax > PAGE_ROWS) {
-                printHints(printStream(client, parameters, rowsMax));
+                printNotes(printStream(client, parameters, rowsMax));
             } else {
                 parameters.put("limit", rowsMax);
                 JsonNode response = client.query(parameters);
                 printPage(ResultRows.of(response.path("data")));
-                printHints(response.path("meta"));
+                printNotes(response.path("meta"));
             }
         } catch (LogRequestException failure) {
             throw QueryText.withMarker(failure, query);
@@ -125,7 +126,14 @@ final class QueryRun {
         return meta;
     }
 
-    private void printHints(JsonNode meta) {
+    private void printNotes(JsonNode meta) {
+        long gets = meta.path("store_gets").asLong(0);
+        if (gets > 0) {
+            String size = Quantities.decimalSize(meta.path("store_bytes").asLong(0));
+            note(
+                    "Downloaded %s from the object store with %s %s."
+                            .formatted(size, gets, gets == 1 ? "GET" : "GETs"));
+        }
         for (JsonNode hint : meta.path("hints")) {
             String text =
                     hint.path("message").asString("") + " " + hint.path("suggestion").asString("");

@@ -15,6 +15,7 @@ import { bucketSpan } from './time-range.js';
 /** @typedef {[seconds: number, value: string]} Sample */
 /** @typedef {{labels: Labels, samples: Sample[]}} Series */
 /** @typedef {{nanos: bigint, line: string, labels: Labels}} Entry */
+/** @typedef {{store_gets: number, store_bytes: number}} StoreReads the sum over the requests of one result */
 
 /** The largest `limit` that the Loki API accepts. */
 const PAGE_ENTRIES_MAX = 5000;
@@ -47,16 +48,17 @@ export async function checkQuery({ query, signal }) {
 export async function fetchRows(search, limit, overTime = false) {
   const started = performance.now();
   const { query, signal } = search;
-  if (!isMetricQuery(query)) return toResult('events', (await fetchEntries(search, limit + 1)).map(entryRow), limit, started);
+  const reads = { store_gets: 0, store_bytes: 0 };
+  if (!isMetricQuery(query)) return toResult('events', (await fetchEntries(search, limit + 1, reads)).map(entryRow), limit, started, reads);
   const interval = await intervalOf(search);
   if (!overTime) {
-    const series = await fetchSeries('query', { query, time: timestamp(interval.end) }, signal);
+    const series = await fetchSeries('query', { query, time: timestamp(interval.end) }, signal, reads);
     if (!/\bsort(_desc)?\s*\(/i.test(query)) series.sort((a, b) => sampleValue(b.samples[0]) - sampleValue(a.samples[0]));
-    return toResult('aggregate', sampleRows(series), limit, started);
+    return toResult('aggregate', sampleRows(series), limit, started, reads);
   }
   const span = bucketSpan(interval);
-  const series = await fetchSeries('query_range', { query, ...bounds(interval), step: span.text }, signal);
-  return { ...toResult('timechart', sampleRows(series), limit, started), spanSeconds: span.millis / 1000 };
+  const series = await fetchSeries('query_range', { query, ...bounds(interval), step: span.text }, signal, reads);
+  return { ...toResult('timechart', sampleRows(series), limit, started, reads), spanSeconds: span.millis / 1000 };
 }
 
 /** @type {typeof import('./requests.js').fetchPatterns} */
@@ -134,16 +136,17 @@ export async function fetchLabels(search, label) {
 /**
  * @param {Search} search
  * @param {number} count
+ * @param {StoreReads} reads
  * @returns {Promise<Entry[]>} newest first; at least `count` entries, if that many match
  */
-async function fetchEntries(search, count) {
+async function fetchEntries(search, count, reads) {
   const range = bounds(await intervalOf(search));
   const limit = Math.min(count, PAGE_ENTRIES_MAX);
   /** @type {Entry[]} */
   const entries = [];
   for (;;) {
     /** @type {{stream: Labels, values: [string, string, {structuredMetadata?: Labels, parsed?: Labels}?][]}[]} */
-    const streams = (await call('query_range', { query: search.query, ...range, limit: String(limit) }, search.signal)).data.result;
+    const streams = (await call('query_range', { query: search.query, ...range, limit: String(limit) }, search.signal, reads)).data.result;
     const page = streams
       .flatMap(({ stream, values }) =>
         values.map(([time, line, more]) => ({ nanos: BigInt(time), line, labels: { ...stream, ...more?.structuredMetadata, ...more?.parsed } })),
@@ -181,17 +184,23 @@ function countLines(query, millis, keepErrors = false) {
   return `count_over_time(${keepErrors ? query : withStage(query, '| drop __error__')}\n[${millis}ms] offset 1ns)`;
 }
 
-/** @type {(route: string, form: Record<string, string>, signal: AbortSignal) => Promise<Series[]>} */
-async function fetchSeries(route, form, signal) {
-  const { resultType, result } = (await call(route, form, signal)).data;
+/** @type {(route: string, form: Record<string, string>, signal: AbortSignal, reads?: StoreReads) => Promise<Series[]>} */
+async function fetchSeries(route, form, signal, reads) {
+  const { resultType, result } = (await call(route, form, signal, reads)).data;
   /** @type {{metric: Labels, value: Sample, values?: Sample[]}[]} */
   const series = resultType === 'scalar' ? [{ metric: {}, value: result }] : result;
   return series.map(({ metric, value, values }) => ({ labels: metric, samples: values ?? [value] }));
 }
 
-/** @type {(route: string, form: Record<string, string>, signal: AbortSignal) => Promise<any>} */
-async function call(route, form, signal) {
-  return parseJson(await (await send(`/loki/api/v1/${route}`, { body: new URLSearchParams(form), headers: ALL_LABELS, signal })).text());
+/** @type {(route: string, form: Record<string, string>, signal: AbortSignal, reads?: StoreReads) => Promise<any>} */
+async function call(route, form, signal, reads) {
+  const response = parseJson(await (await send(`/loki/api/v1/${route}`, { body: new URLSearchParams(form), headers: ALL_LABELS, signal })).text());
+  const store = response.data?.stats?.querier?.store;
+  if (reads && store) {
+    reads.store_gets += store.totalChunksDownloaded;
+    reads.store_bytes += store.chunk.compressedBytes;
+  }
+  return response;
 }
 
 /**
@@ -204,10 +213,10 @@ async function intervalOf(search) {
   return interval;
 }
 
-/** @type {(type: Result['type'], all: Result['rows'], limit: number, started: number) => Result} */
-function toResult(type, all, limit, started) {
+/** @type {(type: Result['type'], all: Result['rows'], limit: number, started: number, reads?: StoreReads) => Result} */
+function toResult(type, all, limit, started, reads) {
   const rows = all.slice(0, limit);
-  return { type, columns: fieldNames(rows), rows, hasMore: all.length > limit, meta: { took_ms: performance.now() - started } };
+  return { type, columns: fieldNames(rows), rows, hasMore: all.length > limit, meta: { took_ms: performance.now() - started, ...reads } };
 }
 
 /** @param {Entry} entry */

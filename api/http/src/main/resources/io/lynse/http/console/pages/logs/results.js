@@ -1,6 +1,6 @@
 import { html, nothing, render } from '../../vendor/lit-html.js';
 import { TimeChart } from '../../lib/chart.js';
-import { formatCount, formatDuration } from '../../lib/format.js';
+import { formatBytes, formatCount, formatDuration } from '../../lib/format.js';
 import { link } from '../../lib/route.js';
 import { causeHint, errorState, loadingState } from '../../lib/states.js';
 import { columnTable } from './column-table.js';
@@ -99,12 +99,17 @@ export class Results {
       <div class="row">
         <span class="muted grow" id="row-count" role="status">
           ${count} ${noun}${result.rows.length === 1 ? '' : 's'}${view === 'patterns' || dialectOf(search.query).hasOwnOrder(search.query) ? '' : ', newest first'},
-          in ${formatDuration(result.meta.took_ms)}
+          in ${formatDuration(result.meta.took_ms)}${storeReads(result.meta)}
         </span>
         ${result.hasMore ? more : nothing}
       </div>
     `;
   }
+}
+
+/** @param {import('./rows.js').Meta} meta */
+function storeReads({ store_gets: gets, store_bytes: bytes = 0 }) {
+  return gets ? `, ${formatBytes(bytes)} from the object store with ${formatCount(gets)} GET${gets === 1 ? '' : 's'}` : '';
 }
 
 /**

@@ -5,7 +5,7 @@ import { localTime } from './time-range.js';
 
 /** @typedef {Record<string, unknown>} Row */
 /** @typedef {{code: string, message: string, suggestion: string}} Hint */
-/** @typedef {{took_ms: number, hints?: Hint[], approximate?: boolean, partial?: boolean, shards_failed?: number, shards_total?: number, blocks_failed?: number}} Meta */
+/** @typedef {{took_ms: number, store_gets?: number, store_bytes?: number, hints?: Hint[], approximate?: boolean, partial?: boolean, shards_failed?: number, shards_total?: number, blocks_failed?: number}} Meta */
 /**
  * @typedef {object} Result
  * @property {'events' | 'aggregate' | 'timechart'} type
