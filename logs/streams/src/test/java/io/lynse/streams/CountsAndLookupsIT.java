@@ -1,5 +1,7 @@
 package io.lynse.streams;
 
+import io.lynse.query.logql.Series;
+import io.lynse.query.logql.LogQl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -145,7 +147,8 @@ class CountsAndLookupsIT {
                                                     && each.second < to
                                                     && scope.matches(each.stream))
                             .toList();
-            String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
+            assertSamePanel(queries, scope, from / 600 * 600, to);
+String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
             String id = events.get(random.nextInt(events.size())).id;
             Map.of(
                             "search id=\"" + id + "\" | stats count by host",
@@ -176,7 +179,22 @@ class CountsAndLookupsIT {
         }
     }
 
-    private void delete(TestStreams node, String text) {
+    private void assertSamePanel(LogQueries queries, NamePatterns scope, long from, long to) {
+var expected = new HashMap<String, Double>();
+for (long end = from; end <= to; end += 600) {
+for (Event each : events) {
+if (each.second > end - 1500 && each.second <= end && scope.matches(each.stream)) expected.merge(each.host + " " + end * SECOND, 1.0, Double::sum);
+}
+}
+var actual = new HashMap<String, Double>();
+String panel = "sum by (h) (count_over_time({} | pattern `<_> of <h> <_>` [25m]))";
+for (Series series : new LogQl(queries).range(panel, from * SECOND, to * SECOND, 600 * SECOND, Deadline.after(Duration.ofMinutes(5))).series()) {
+for (int i = 0; i < series.size(); i++) actual.put(series.labels().get("h") + " " + series.timeNanos(i), series.value(i));
+}
+assertThat(actual).isEqualTo(expected);
+}
+
+private void delete(TestStreams node, String text) {
         node.submit(EventDeletionIT.find(node, text));
         events.removeIf(each -> each.stream.equals("main") && each.line().contains(text));
     }
@@ -201,7 +219,8 @@ class CountsAndLookupsIT {
             store.gets.clear();
             assertThat(counts(queries(node), "* | stats count by host", 0, nextSecond + 1))
                     .hasSize(5);
-            assertThat(store.gets).isEmpty();
+            assertSamePanel(queries(node), NamePatterns.ALL, 3000, nextSecond);
+assertThat(store.gets).isEmpty();
             // The second query finds the mark of a segment with too many groups.
             for (int i = 0; i < 2; i++)
                 assertThat(counts(queries(node), "from * | stats count by id", 0, nextSecond))

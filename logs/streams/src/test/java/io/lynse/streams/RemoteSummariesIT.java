@@ -47,8 +47,9 @@ class RemoteSummariesIT {
     @TempDir Path temporary;
     private ObservedStore store;
     private TestStreams node;
-    private final ShardQueryExecutor executor =
-            new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0));
+    private ShardQueryExecutor executor = newExecutor();
+
+private static ShardQueryExecutor newExecutor() { return new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0)); }
 
     @BeforeEach
     void start() {
@@ -92,6 +93,8 @@ class RemoteSummariesIT {
     private void upload(int blocks) {
         TestStreams.waitUntil(() -> node.dataset().readyUploads().size() == blocks);
         node.upload(store).forEach(node::submit);
+// The cached results of the local blocks would also answer for the remote ones.
+executor.close(); executor = newExecutor();
     }
 
     private DistributedQueries queries() {

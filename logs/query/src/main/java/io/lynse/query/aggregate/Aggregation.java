@@ -224,7 +224,9 @@ public final class Aggregation {
         return absolute;
     }
 
-    /** Returns null unless the first key divides the time range into several panes. */
+    public boolean hasPanes() { return panes != null; }
+
+/** Returns null unless the first key divides the time range into several panes. */
     public Panes.@Nullable Grid paneGrid() {
         return panes == null ? null : panes.grid();
     }

@@ -1,5 +1,6 @@
 package io.lynse.query.aggregate;
 
+import java.util.Set;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -8,7 +9,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ColumnNumbers;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.FieldColumn;
-import io.lynse.query.source.SegmentSummary;
+
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
@@ -114,11 +115,11 @@ public final class ChunkAggregator {
     }
 
     /**
-     * Returns whether the query only counts events, and needs at most their times for its range.
-     */
-    public boolean onlyCounts() {
-        return needsOnlyChunkSize && !aggregation.isTimechart();
-    }
+     * Returns the few fields that the query reads besides the times, or null if it can read more. */
+public @Nullable Set<String> columns() {
+if (needsOnlyChunkSize) return Set.of();
+return listsSources() ? Set.of(LogEvent.SOURCE) : null;
+}
 
     /** Returns null unless the query counts all events by unmodified fields. */
     public Aggregation.@Nullable CountedFields countedFields() {
@@ -128,7 +129,7 @@ public final class ChunkAggregator {
     }
 
     /** Returns whether the query needs only the count and the time range of each source. */
-    public boolean acceptsSummaries() {
+    public boolean listsSources() {
         return selection.keepsAll()
                 && !transformsRows
                 && !aggregation.isTimechart()
@@ -145,22 +146,23 @@ public final class ChunkAggregator {
                                                 && LogEvent.TIME.equals(input.field()));
     }
 
-    /** Adds all events of a segment. Requires {@link #acceptsSummaries}. */
-    public void add(String stream, SegmentSummary summary) {
-        budget.checkDeadline();
-        var keys = new HashMap<String, @Nullable Object>();
-        keys.put(LogEvent.INDEX, stream);
-        for (SegmentSummary.SourceEvents events : summary.sources()) {
-            keys.put(LogEvent.SOURCE, events.source());
-            GroupTable.GroupState group = table.groupOf(row.reset(keys));
-            if (group == null) continue;
-            group.rows += events.count();
-            for (Accumulator extremes : group.accumulators) {
-                extremes.add(Values.instant(events.minTimeNanos()), RowTime.UNUSED);
-                extremes.add(Values.instant(events.maxTimeNanos()), RowTime.UNUSED);
-            }
-        }
-    }
+    /** Adds all events of a chunk without reading their times, if the query {@link #listsSources} and they have one source. The chunk's time range must be exact. */
+public boolean tryAddOneSource(String stream, EventChunk chunk, ChunkReader reader) {
+if (!listsSources()) return false;
+FieldColumn sources = reader.column(LogEvent.SOURCE);
+if (sources != null) {
+int[] codes = sources.codes();
+if (!Arrays.equals(codes, 0, chunk.size() - 1, codes, 1, chunk.size())) return false;
+}
+GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, 0));
+if (group == null) return true;
+group.rows += chunk.size();
+for (Accumulator extremes : group.accumulators) {
+extremes.add(Values.instant(chunk.minTimeNanos()), RowTime.UNUSED);
+extremes.add(Values.instant(chunk.maxTimeNanos()), RowTime.UNUSED);
+}
+return true;
+}
 
     /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */
     public void add(String stream, EventChunk chunk, ChunkReader reader, BitSet rows) {

@@ -1,245 +1,153 @@
 package io.lynse.query.execution;
 
+import org.jspecify.annotations.Nullable;
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.aggregate.Aggregation;
-import io.lynse.query.aggregate.Aggregation.CountedFields;
 import io.lynse.query.aggregate.ChunkAggregator;
 import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.aggregate.GroupTable;
 import io.lynse.query.aggregate.PageBounds;
-import io.lynse.query.budget.QueryBudget;
-import io.lynse.query.codec.ValueInput;
-import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.ShardStep;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.SegmentKey;
+import io.lynse.query.source.EventView;
 import io.lynse.query.transform.EventSelection;
-import io.lynse.query.transform.LabelPruning;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Computes the partial states of one aggregation on a shard. Each thread fills its own table. */
-final class AggregateScan {
-    /**
-     * A {@link CountingQuery} can read lines, so its counts are cached for slices of this many
-     * sequence numbers. Several threads can then share a segment.
-     */
-    private static final int SLICE_SEQUENCES = 1 << 16;
+/** Computes the partial states of one aggregation on a shard. */
+final class AggregateScan extends IncrementalScan<ChunkAggregator> {
+private final QueryPlan plan;
+private final Aggregation aggregation;
+private final Aggregation reusableAggregation;
+private final EventSelection selection;
+private final EventRange range;
+private final QueryBudget budget;
+private final @Nullable GroupPage page;
+private final @Nullable Set<String> columns;
 
-    /** One chunk, or several chunks of a segment if {@code counts} is not null. */
-    private record Task(List<StreamChunk> chunks, SegmentCounts.@Nullable Key counts) {}
+/** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
+private final AtomicInteger growingTables = new AtomicInteger();
 
-    private final Aggregation aggregation;
-    private final EventSelection selection;
-    private final LabelPruning labels;
-    private final @Nullable CountingQuery countingQuery;
-    private final EventRange range;
-    private final SegmentCounts counts;
-    private final QueryBudget budget;
-    private final List<GroupTable> tables = new ArrayList<>();
-    private final AtomicLong scanned = new AtomicLong();
-    private final @Nullable GroupPage page;
+/**
+ * @param page null for all groups. A page bypasses the cache.
+ */
+AggregateScan(ShardRequest.Scope scope, long lastSequence, PartialResultCache cache, @Nullable GroupPage page, QueryBudget budget) {
+QueryPlan plan = scope.plan();
+Aggregation aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
+var aggregator = new ChunkAggregator(aggregation, plan.selection(), budget);
+EventRange range = EventRange.of(scope, lastSequence);
+super(cache, page == null ? ReusableQuery.of(scope, aggregation, aggregator) : null, range, budget);
+this.plan = plan;
+this.aggregation = aggregation;
+this.range = range;
+this.page = page;
+this.budget = budget;
+reusableAggregation = aggregation.withAbsolutePanes();
+selection = plan.selection();
+columns = aggregator.columns();
+}
 
-    /** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
-    private final AtomicInteger growingTables = new AtomicInteger();
+/**
+ * Returns a response with the number of scanned events, the end of the page if a page was
+ * requested, the group table, and the last sequence number. Release 0.5.0 neither sends nor
+ * reads that number.
+ */
+byte[] run(EventView view, ScanThreads threads) {
+scan(view, plan::readsStream, selection, threads);
+return threads.call(budget, () -> response(Math.min(range.lastSequence(), view.lastSequence())));
+}
 
-    /**
-     * @param page null for all groups
-     */
-    AggregateScan(
-            ShardRequest.Scope scope,
-            QueryPlan plan,
-            EventRange range,
-            SegmentCounts counts,
-            @Nullable GroupPage page,
-            QueryBudget budget) {
-        this.page = page;
-        aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
-        selection = plan.selection();
-        labels = selection.newLabelPruning();
-        countingQuery = CountingQuery.of(scope, aggregation);
-        this.range = range;
-        this.counts = counts;
-        this.budget = budget;
-    }
+/** In time order, a page of time buckets finds its end early. */
+@Override public int compare(Extent left, Extent right) {
+return page == null ? super.compare(left, right) : Long.compare(left.minTimeNanos(), right.minTimeNanos());
+}
 
-    long scanned() {
-        return scanned.get();
-    }
+@Override public boolean mayStopEarly() { return page != null; }
 
-    /**
-     * Returns a response with the number of scanned events, the end of the page if a page was
-     * requested, the group table, and the given sequence number. Release 0.5.0 neither sends nor
-     * reads that number.
-     */
-    byte[] run(List<StreamChunk> chunks, long lastSequence, ScanThreads threads) {
-        ChunkAggregator summarized = newAggregator();
-        List<StreamChunk> unread =
-                page == null && summarized.acceptsSummaries()
-                        ? addSummaries(chunks, summarized)
-                        : chunks;
-        return threads.<Task, byte[]>forEach(
-                tasks(unread, summarized.countedFields()),
-                budget,
-                () -> {
-                    ChunkAggregator aggregator = newAggregator();
-                    tables.add(aggregator.table());
-                    growingTables.incrementAndGet();
-                    return task -> add(task, aggregator);
-                },
-                () -> merge(summarized.table(), lastSequence));
-    }
+@Override public @Nullable Set<String> columns() { return columns; }
 
-    private ChunkAggregator newAggregator() {
-        return new ChunkAggregator(
-                aggregation,
-                selection,
-                budget,
-                page == null ? null : new PageBounds(page, growingTables::get));
-    }
+@Override public boolean trySkip(String stream, ChunkTree node) {
+if (page == null) return super.trySkip(stream, node);
+Part part = partOf(node);
+return tables().stream().anyMatch(table -> trySkipOutsidePage(node.extent(), part, table));
+}
 
-    /** Returns the chunks that no summary covers. */
-    private List<StreamChunk> addSummaries(List<StreamChunk> chunks, ChunkAggregator aggregator) {
-        return SegmentSummaries.consume(
-                chunks,
-                range,
-                (stream, summary) -> {
-                    aggregator.add(stream, summary);
-                    summary.sources().forEach(source -> scanned.addAndGet(source.count()));
-                });
-    }
+private boolean trySkipOutsidePage(Extent extent, Part part, ChunkAggregator aggregator) {
+if (page == null || !aggregator.excludesTimes(Math.max(extent.minTimeNanos(), range.minTimeNanos()), Math.min(extent.maxTimeNanos(), range.maxTimeNanos()))) return false;
+// The first page counts the scanned events for the whole query.
+if (!page.after().isEmpty()) return true;
+if (!range.contains(extent)) return false;
+part.addScanned(extent.events());
+return true;
+}
 
-    private List<Task> tasks(List<StreamChunk> chunks, @Nullable CountedFields fields) {
-        if (page != null) return pageTasks(chunks);
-        if (countingQuery != null) return sliceTasks(chunks, countingQuery);
-        var tasks = new ArrayList<Task>();
-        var bySegment = new LinkedHashMap<SegmentKey, List<StreamChunk>>();
-        for (StreamChunk each : chunks) {
-            SegmentKey segment = fields == null ? null : each.chunk().segmentKey();
-            if (segment == null || !range.contains(each.chunk()))
-                tasks.add(new Task(List.of(each), null));
-            else bySegment.computeIfAbsent(segment, _ -> new ArrayList<>()).add(each);
-        }
-        if (fields == null) return tasks;
-        bySegment.forEach(
-                (segment, inRange) -> {
-                    var key = new SegmentCounts.FieldsKey(segment, fields);
-                    if (inRange.size() == segment.chunkCount()
-                            && !Arrays.equals(counts.get(key), SegmentCounts.TOO_MANY))
-                        tasks.add(new Task(inRange, key));
-                    else for (StreamChunk each : inRange) tasks.add(new Task(List.of(each), null));
-                });
-        return tasks;
-    }
+@Override public List<ScanTask<Object>> plan(Object worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
+Part part = partOf(leaf);
+var unread = new ArrayList<>(chunks);
+unread.removeIf(chunk -> !part.range().overlapsTimes(chunk));
+part.update(table -> unread.removeIf(chunk -> tryAddUnread(stream, chunk, part, table)));
+var tasks = new ArrayList<ScanTask<Object>>();
+for (EventChunk chunk : unread) tasks.add(new ScanTask<>(List.of(chunk), _ -> part.update(table -> read(stream, leaf, chunk, part, table))));
+return tasks;
+}
 
-    /**
-     * A page bypasses the cached counts. In time order, a page of time buckets finds its end early.
-     */
-    private static List<Task> pageTasks(List<StreamChunk> chunks) {
-        return chunks.stream()
-                .sorted(Comparator.comparingLong(each -> each.chunk().minTimeNanos()))
-                .map(each -> new Task(List.of(each), null))
-                .toList();
-    }
+private boolean tryAddUnread(String stream, EventChunk chunk, Part part, ChunkAggregator aggregator) {
+if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return true;
+if (!part.range().contains(chunk) || !aggregator.tryAddUnread(stream, chunk)) return false;
+part.addScanned(chunk.size());
+return true;
+}
 
-    private List<Task> sliceTasks(List<StreamChunk> chunks, CountingQuery query) {
-        record Slice(SegmentKey segment, long number) {}
-        var tasks = new ArrayList<Task>();
-        var bySlice = new LinkedHashMap<Slice, List<StreamChunk>>();
-        for (StreamChunk each : chunks) {
-            SegmentKey segment = each.chunk().segmentKey();
-            if (segment == null || !range.contains(each.chunk())) {
-                tasks.add(new Task(List.of(each), null));
-                continue;
-            }
-            var slice = new Slice(segment, each.chunk().firstSequence() / SLICE_SEQUENCES);
-            bySlice.computeIfAbsent(slice, _ -> new ArrayList<>()).add(each);
-        }
-        bySlice.forEach(
-                (slice, inRange) -> {
-                    List<Long> firstSequences =
-                            inRange.stream().map(each -> each.chunk().firstSequence()).toList();
-                    var key = new SegmentCounts.QueryKey(slice.segment, firstSequences, query);
-                    tasks.add(new Task(inRange, key));
-                });
-        return tasks;
-    }
+private void read(String stream, ChunkTree.Leaf leaf, EventChunk chunk, Part part, ChunkAggregator aggregator) {
+if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return;
+boolean isWhole = part.range().contains(chunk);
+if (isWhole && selection.rulesOut(chunk)) {
+part.addScanned(chunk.size());
+return;
+}
+try (ChunkReader reader = columns == null ? chunk.open() : chunk.openPartly()) {
+BitSet rows = part.range().rows(chunk, reader);
+part.addScanned(part.range().count(chunk, rows));
+// The time range of a chunk can include its deleted events.
+boolean hasExactTimes = leaf.contentHash().isPresent() && !leaf.hasDeletions();
+if (isWhole && hasExactTimes && aggregator.tryAddOneSource(stream, chunk, reader)) return;
+selection.filter(stream, reader, rows);
+aggregator.add(stream, chunk, reader, rows);
+}
+}
 
-    private void add(Task task, ChunkAggregator aggregator) {
-        if (task.counts == null) {
-            addChunk(task.chunks.getFirst(), aggregator);
-            return;
-        }
-        byte[] cached = counts.get(task.counts);
-        if (cached == null || Arrays.equals(cached, SegmentCounts.TOO_MANY)) {
-            counts.put(task.counts, addSegment(task.chunks, aggregator));
-        } else {
-            aggregator.table().merge(new ValueInput(cached));
-            for (StreamChunk each : task.chunks) scanned.addAndGet(each.chunk().size());
-        }
-    }
+@Override ChunkAggregator newTable(boolean isReusable) {
+if (page == null) return new ChunkAggregator(isReusable ? reusableAggregation : aggregation, selection, budget);
+growingTables.incrementAndGet();
+return new ChunkAggregator(aggregation, selection, budget, new PageBounds(page, growingTables::get));
+}
 
-    /** Reads chunks of a segment, and returns their entry for the {@link SegmentCounts}. */
-    private byte[] addSegment(List<StreamChunk> chunks, ChunkAggregator aggregator) {
-        ChunkAggregator segment = newAggregator();
-        boolean fits = true;
-        for (StreamChunk each : chunks) {
-            budget.checkDeadline();
-            addChunk(each, fits ? segment : aggregator);
-            fits = segment.table().size() <= SegmentCounts.GROUPS_MAX;
-        }
-        byte[] table = aggregator.table().takeAll(segment.table());
-        return fits ? table : SegmentCounts.TOO_MANY;
-    }
+@Override boolean exceeds(ChunkAggregator aggregator, long groups, long heapBytes) {
+return aggregator.table().size() > groups || aggregator.table().heapBytes() > heapBytes;
+}
 
-    private void addChunk(StreamChunk source, ChunkAggregator aggregator) {
-        EventChunk chunk = source.chunk();
-        if (page != null
-                && aggregator.excludesTimes(
-                        Math.max(chunk.minTimeNanos(), range.minTimeNanos()),
-                        Math.min(chunk.maxTimeNanos(), range.maxTimeNanos()))) {
-            // The first page counts the scanned events for the whole query.
-            if (!page.after().isEmpty()) return;
-            if (range.contains(chunk)) {
-                scanned.addAndGet(chunk.size());
-                return;
-            }
-        }
-        if (labels.rulesOut(source.stream(), chunk)) {
-            scanned.addAndGet(chunk.size());
-            return;
-        }
-        if (range.contains(chunk)
-                && (selection.rulesOut(chunk) || aggregator.tryAddUnread(source.stream(), chunk))) {
-            scanned.addAndGet(chunk.size());
-            return;
-        }
-        boolean readsLittle = aggregator.onlyCounts() || aggregator.acceptsSummaries();
-        try (ChunkReader reader = readsLittle ? chunk.openPartly() : chunk.open()) {
-            BitSet rows = range.rows(chunk, reader);
-            scanned.addAndGet(range.count(chunk, rows));
-            selection.filter(source.stream(), reader, rows);
-            aggregator.add(source.stream(), chunk, reader, rows);
-        }
-    }
+@Override byte[] drain(ChunkAggregator aggregator) { return aggregator.table().drainTo(new ValueOutput()); }
 
-    private byte[] merge(GroupTable summarized, long lastSequence) {
-        growingTables.set(0);
-        tables.add(summarized);
-        GroupTable merged = tables.getFirst();
-        for (GroupTable other : tables.subList(1, tables.size())) merged.moveFrom(other);
-        ValueOutput out = ShardResponse.success().writeLong(scanned.get());
-        if (page != null) out.writeValues(merged.pageEnd());
-        return merged.drainTo(out, new ValueOutput().writeLong(lastSequence).take());
-    }
+@Override void merge(ChunkAggregator aggregator, ValueInput encoded, EventRange times) {
+aggregator.table().mergePanes(encoded, times.minTimeNanos(), times.maxTimeNanos());
+}
+
+private byte[] response(long lastSequence) {
+List<ChunkAggregator> all = tables().isEmpty() ? List.of(newTable(false)) : tables();
+growingTables.set(0);
+GroupTable merged = all.getFirst().table();
+for (ChunkAggregator other : all.subList(1, all.size())) merged.moveFrom(other.table());
+ValueOutput out = ShardResponse.success().writeLong(scanned());
+if (page != null) out.writeValues(merged.pageEnd());
+return merged.drainTo(out, new ValueOutput().writeLong(lastSequence).take());
+}
 }

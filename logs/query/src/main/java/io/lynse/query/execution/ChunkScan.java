@@ -146,6 +146,7 @@ final class ChunkScan<W> {
     private void collectLeaf(Visit visit, ChunkTree.Leaf leaf) {
         if (!visit.candidates.includesSegment(leaf.extent())) {
             visitor.onPruned(visit.stream, leaf, leaf.extent().events());
+visitor.onLeafDone(visit.stream, leaf);
             finish(visit);
             return;
         }

@@ -36,7 +36,16 @@ record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long
         return chunks;
     }
 
-    /** Returns whether all events of the chunk are in this range. */
+    /** Returns the part of this range between two inclusive times. */
+EventRange between(long minNanos, long maxNanos) {
+return new EventRange(Math.max(minNanos, minTimeNanos), Math.min(maxNanos, maxTimeNanos), afterSequence, lastSequence);
+}
+
+boolean overlapsTimes(EventChunk chunk) {
+return chunk.maxTimeNanos() >= minTimeNanos && chunk.minTimeNanos() <= maxTimeNanos;
+}
+
+/** Returns whether all events of the chunk are in this range. */
     boolean contains(EventChunk chunk) {
         return containsTimes(chunk) && containsSequences(chunk);
     }

@@ -56,7 +56,7 @@ interface ScanVisitor<W> {
     /** Returns false if a task will not open its chunks. It still runs. Runs on the scan threads. */
     default boolean needs(List<EventChunk> chunks) { return true; }
 
-    /** Follows the last task of a planned leaf, or its plan if it has none. Runs on the scan threads. */
+    /** Is the last call for a leaf that was neither skipped nor answered by a shortcut. Runs on the scan threads. */
     default void onLeafDone(String stream, ChunkTree.Leaf leaf) {}
 
     /** Follows the last leaf of a block that was neither skipped nor answered by a shortcut. */

@@ -55,7 +55,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     private final MemoryBudget memory;
     private final int pageBytesMax;
     private final ShardResultCache cache;
-    private final SegmentCounts segmentCounts;
+    private final PartialResultCache partialResults;
     private final LongAdder requests = new LongAdder();
     private final LongAdder rejectedRequests = new LongAdder();
     private final LongAdder scannedEvents = new LongAdder();
@@ -68,7 +68,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         pageBytesMax =
                 Math.clamp(settings.memoryBytesMax() / 16, 1, ShardRequest.PageSize.BYTES_MAX);
         cache = new ShardResultCache(settings.cacheBytesMax());
-        segmentCounts = new SegmentCounts();
+        partialResults = new PartialResultCache();
     }
 
     private ShardQueryExecutor(ShardQueryExecutor shared) {
@@ -78,7 +78,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         memory = shared.memory;
         pageBytesMax = shared.pageBytesMax;
         cache = new ShardResultCache(0);
-        segmentCounts = shared.segmentCounts;
+        partialResults = shared.partialResults;
     }
 
     /**
@@ -272,14 +272,8 @@ public final class ShardQueryExecutor implements AutoCloseable {
             long lastSequence,
             EventView view,
             QueryBudget budget) {
-        QueryPlan plan = scope.plan();
-        EventRange range = EventRange.of(scope, lastSequence);
-        var scan = new AggregateScan(scope, plan, range, segmentCounts, page, budget);
-        byte[] response =
-                scan.run(
-                        range.chunks(view, plan::readsStream),
-                        Math.min(lastSequence, view.lastSequence()),
-                        threads);
+        var scan = new AggregateScan(scope, lastSequence, partialResults, page, budget);
+byte[] response = scan.run(view, threads);
         scannedEvents.add(scan.scanned());
         return response;
     }
@@ -329,22 +323,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     }
 
     private byte[] fields(FieldCounts counts, EventView view, QueryBudget budget) {
-        threads.<StreamChunk>forEach(
-                SegmentSummaries.consume(
-                        EventRange.ALL.chunks(view, _ -> true),
-                        EventRange.ALL,
-                        (_, summary) -> {
-                            budget.checkDeadline();
-                            counts.addAll(summary.fields());
-                        }),
-                budget,
-                () ->
-                        source -> {
-                            try (ChunkReader reader = source.chunk().openPartly()) {
-                                counts.addAll(reader.fieldSummaries());
-                            }
-                        });
-        return counts.write(ShardResponse.success()).take();
+        return new FieldScan(counts, partialResults, budget).run(view, threads);
     }
 
     public ShardQueryStats stats() {

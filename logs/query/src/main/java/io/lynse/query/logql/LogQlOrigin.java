@@ -45,7 +45,7 @@ public record LogQlOrigin(
 
     private static final Pattern START =
             Pattern.compile("\\| logql (?=entries|fields|metric|labels)");
-    private static final Pattern STEPS = Pattern.compile("(?: -?\\d++){3}");
+    private static final Pattern STEPS = Pattern.compile("(?: -?\\d++){3}(?: truncated)?");
 
     /**
      * Returns null, and consumes nothing, if the query starts in another way.
@@ -66,15 +66,11 @@ public record LogQlOrigin(
     }
 
     /**
-     * Returns the part of a query that decides how the shards count an event. Returns null if the
-     * query does not embed LogQL, or if the count depends on its times.
-     *
-     * @param hasBuckets whether the shards count by time buckets, and not by the panes of the steps
-     */
-    public static @Nullable String withoutTimes(String query, boolean hasBuckets) {
+     * Returns a query without the times of its steps, or null if it does not embed LogQL. */
+public static @Nullable String withoutTimes(String query) {
         if (query.startsWith("| logql fields ") || query.startsWith("| logql labels "))
             return query;
-        if (!hasBuckets || !query.startsWith("| logql metric ")) return null;
+        if ( !query.startsWith("| logql metric ")) return null;
         int end = query.lastIndexOf('"') + 1;
         return STEPS.matcher(query.substring(end)).matches() ? query.substring(0, end) : null;
     }
