@@ -1,7 +1,5 @@
 package io.lynse.streams;
 
-import io.lynse.query.logql.Series;
-import io.lynse.query.logql.LogQl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +15,8 @@ import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
+import io.lynse.query.logql.LogQl;
+import io.lynse.query.logql.Series;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 import io.lynse.wire.v1.StreamBatch;
@@ -148,7 +148,7 @@ class CountsAndLookupsIT {
                                                     && scope.matches(each.stream))
                             .toList();
             assertSamePanel(queries, scope, from / 600 * 600, to);
-String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
+            String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
             String id = events.get(random.nextInt(events.size())).id;
             Map.of(
                             "search id=\"" + id + "\" | stats count by host",
@@ -180,21 +180,31 @@ String word = events.get(random.nextInt(events.size())).id.substring(random.next
     }
 
     private void assertSamePanel(LogQueries queries, NamePatterns scope, long from, long to) {
-var expected = new HashMap<String, Double>();
-for (long end = from; end <= to; end += 600) {
-for (Event each : events) {
-if (each.second > end - 1500 && each.second <= end && scope.matches(each.stream)) expected.merge(each.host + " " + end * SECOND, 1.0, Double::sum);
-}
-}
-var actual = new HashMap<String, Double>();
-String panel = "sum by (h) (count_over_time({} | pattern `<_> of <h> <_>` [25m]))";
-for (Series series : new LogQl(queries).range(panel, from * SECOND, to * SECOND, 600 * SECOND, Deadline.after(Duration.ofMinutes(5))).series()) {
-for (int i = 0; i < series.size(); i++) actual.put(series.labels().get("h") + " " + series.timeNanos(i), series.value(i));
-}
-assertThat(actual).isEqualTo(expected);
-}
+        var expected = new HashMap<String, Double>();
+        for (long end = from; end <= to; end += 600) {
+            for (Event each : events) {
+                if (each.second > end - 1500 && each.second <= end && scope.matches(each.stream))
+                    expected.merge(each.host + " " + end * SECOND, 1.0, Double::sum);
+            }
+        }
+        var actual = new HashMap<String, Double>();
+        String panel = "sum by (h) (count_over_time({} | pattern `<_> of <h> <_>` [25m]))";
+        for (Series series :
+                new LogQl(queries)
+                        .range(
+                                panel,
+                                from * SECOND,
+                                to * SECOND,
+                                600 * SECOND,
+                                Deadline.after(Duration.ofMinutes(5)))
+                        .series()) {
+            for (int i = 0; i < series.size(); i++)
+                actual.put(series.labels().get("h") + " " + series.timeNanos(i), series.value(i));
+        }
+        assertThat(actual).isEqualTo(expected);
+    }
 
-private void delete(TestStreams node, String text) {
+    private void delete(TestStreams node, String text) {
         node.submit(EventDeletionIT.find(node, text));
         events.removeIf(each -> each.stream.equals("main") && each.line().contains(text));
     }
@@ -220,7 +230,7 @@ private void delete(TestStreams node, String text) {
             assertThat(counts(queries(node), "* | stats count by host", 0, nextSecond + 1))
                     .hasSize(5);
             assertSamePanel(queries(node), NamePatterns.ALL, 3000, nextSecond);
-assertThat(store.gets).isEmpty();
+            assertThat(store.gets).isEmpty();
             // The second query finds the mark of a segment with too many groups.
             for (int i = 0; i < 2; i++)
                 assertThat(counts(queries(node), "from * | stats count by id", 0, nextSecond))

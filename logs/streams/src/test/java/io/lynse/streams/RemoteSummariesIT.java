@@ -49,7 +49,9 @@ class RemoteSummariesIT {
     private TestStreams node;
     private ShardQueryExecutor executor = newExecutor();
 
-private static ShardQueryExecutor newExecutor() { return new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0)); }
+    private static ShardQueryExecutor newExecutor() {
+        return new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0));
+    }
 
     @BeforeEach
     void start() {
@@ -93,8 +95,9 @@ private static ShardQueryExecutor newExecutor() { return new ShardQueryExecutor(
     private void upload(int blocks) {
         TestStreams.waitUntil(() -> node.dataset().readyUploads().size() == blocks);
         node.upload(store).forEach(node::submit);
-// The cached results of the local blocks would also answer for the remote ones.
-executor.close(); executor = newExecutor();
+        // The cached results of the local blocks would also answer for the remote ones.
+        executor.close();
+        executor = newExecutor();
     }
 
     private DistributedQueries queries() {

@@ -224,9 +224,11 @@ public final class Aggregation {
         return absolute;
     }
 
-    public boolean hasPanes() { return panes != null; }
+    public boolean hasPanes() {
+        return panes != null;
+    }
 
-/** Returns null unless the first key divides the time range into several panes. */
+    /** Returns null unless the first key divides the time range into several panes. */
     public Panes.@Nullable Grid paneGrid() {
         return panes == null ? null : panes.grid();
     }

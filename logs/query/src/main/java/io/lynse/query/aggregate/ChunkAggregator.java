@@ -1,6 +1,5 @@
 package io.lynse.query.aggregate;
 
-import java.util.Set;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -9,17 +8,16 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ColumnNumbers;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.FieldColumn;
-
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /** Adds the events of chunks to a group table. Not thread-safe. */
@@ -115,11 +113,12 @@ public final class ChunkAggregator {
     }
 
     /**
-     * Returns the few fields that the query reads besides the times, or null if it can read more. */
-public @Nullable Set<String> columns() {
-if (needsOnlyChunkSize) return Set.of();
-return listsSources() ? Set.of(LogEvent.SOURCE) : null;
-}
+     * Returns the few fields that the query reads besides the times, or null if it can read more.
+     */
+    public @Nullable Set<String> columns() {
+        if (needsOnlyChunkSize) return Set.of();
+        return listsSources() ? Set.of(LogEvent.SOURCE) : null;
+    }
 
     /** Returns null unless the query counts all events by unmodified fields. */
     public Aggregation.@Nullable CountedFields countedFields() {
@@ -146,23 +145,26 @@ return listsSources() ? Set.of(LogEvent.SOURCE) : null;
                                                 && LogEvent.TIME.equals(input.field()));
     }
 
-    /** Adds all events of a chunk without reading their times, if the query {@link #listsSources} and they have one source. The chunk's time range must be exact. */
-public boolean tryAddOneSource(String stream, EventChunk chunk, ChunkReader reader) {
-if (!listsSources()) return false;
-FieldColumn sources = reader.column(LogEvent.SOURCE);
-if (sources != null) {
-int[] codes = sources.codes();
-if (!Arrays.equals(codes, 0, chunk.size() - 1, codes, 1, chunk.size())) return false;
-}
-GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, 0));
-if (group == null) return true;
-group.rows += chunk.size();
-for (Accumulator extremes : group.accumulators) {
-extremes.add(Values.instant(chunk.minTimeNanos()), RowTime.UNUSED);
-extremes.add(Values.instant(chunk.maxTimeNanos()), RowTime.UNUSED);
-}
-return true;
-}
+    /**
+     * Adds all events of a chunk without reading their times, if the query {@link #listsSources}
+     * and they have one source. The chunk's time range must be exact.
+     */
+    public boolean tryAddOneSource(String stream, EventChunk chunk, ChunkReader reader) {
+        if (!listsSources()) return false;
+        FieldColumn sources = reader.column(LogEvent.SOURCE);
+        if (sources != null) {
+            int[] codes = sources.codes();
+            if (!Arrays.equals(codes, 0, chunk.size() - 1, codes, 1, chunk.size())) return false;
+        }
+        GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, 0));
+        if (group == null) return true;
+        group.rows += chunk.size();
+        for (Accumulator extremes : group.accumulators) {
+            extremes.add(Values.instant(chunk.minTimeNanos()), RowTime.UNUSED);
+            extremes.add(Values.instant(chunk.maxTimeNanos()), RowTime.UNUSED);
+        }
+        return true;
+    }
 
     /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */
     public void add(String stream, EventChunk chunk, ChunkReader reader, BitSet rows) {

@@ -1,22 +1,24 @@
 package io.lynse.query.execution;
 
-import org.jspecify.annotations.Nullable;
-import io.lynse.query.codec.ValueInput;
-import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.aggregate.ChunkAggregator;
 import io.lynse.query.aggregate.GroupPage;
 import io.lynse.query.aggregate.GroupTable;
 import io.lynse.query.aggregate.PageBounds;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.ShardStep;
-import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
-import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.transform.EventSelection;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -25,129 +27,174 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Computes the partial states of one aggregation on a shard. */
 final class AggregateScan extends IncrementalScan<ChunkAggregator> {
-private final QueryPlan plan;
-private final Aggregation aggregation;
-private final Aggregation reusableAggregation;
-private final EventSelection selection;
-private final EventRange range;
-private final QueryBudget budget;
-private final @Nullable GroupPage page;
-private final @Nullable Set<String> columns;
+    private final QueryPlan plan;
+    private final Aggregation aggregation;
+    private final Aggregation reusableAggregation;
+    private final EventSelection selection;
+    private final EventRange range;
+    private final QueryBudget budget;
+    private final @Nullable GroupPage page;
+    private final @Nullable Set<String> columns;
 
-/** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
-private final AtomicInteger growingTables = new AtomicInteger();
+    /** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
+    private final AtomicInteger growingTables = new AtomicInteger();
 
-/**
- * @param page null for all groups. A page bypasses the cache.
- */
-AggregateScan(ShardRequest.Scope scope, long lastSequence, PartialResultCache cache, @Nullable GroupPage page, QueryBudget budget) {
-QueryPlan plan = scope.plan();
-Aggregation aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
-var aggregator = new ChunkAggregator(aggregation, plan.selection(), budget);
-EventRange range = EventRange.of(scope, lastSequence);
-super(cache, page == null ? ReusableQuery.of(scope, aggregation, aggregator) : null, range, budget);
-this.plan = plan;
-this.aggregation = aggregation;
-this.range = range;
-this.page = page;
-this.budget = budget;
-reusableAggregation = aggregation.withAbsolutePanes();
-selection = plan.selection();
-columns = aggregator.columns();
-}
+    /**
+     * @param page null for all groups. A page bypasses the cache.
+     */
+    AggregateScan(
+            ShardRequest.Scope scope,
+            long lastSequence,
+            PartialResultCache cache,
+            @Nullable GroupPage page,
+            QueryBudget budget) {
+        QueryPlan plan = scope.plan();
+        Aggregation aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
+        var aggregator = new ChunkAggregator(aggregation, plan.selection(), budget);
+        EventRange range = EventRange.of(scope, lastSequence);
+        super(
+                cache,
+                page == null ? ReusableQuery.of(scope, aggregation, aggregator) : null,
+                range,
+                budget);
+        this.plan = plan;
+        this.aggregation = aggregation;
+        this.range = range;
+        this.page = page;
+        this.budget = budget;
+        reusableAggregation = aggregation.withAbsolutePanes();
+        selection = plan.selection();
+        columns = aggregator.columns();
+    }
 
-/**
- * Returns a response with the number of scanned events, the end of the page if a page was
- * requested, the group table, and the last sequence number. Release 0.5.0 neither sends nor
- * reads that number.
- */
-byte[] run(EventView view, ScanThreads threads) {
-scan(view, plan::readsStream, selection, threads);
-return threads.call(budget, () -> response(Math.min(range.lastSequence(), view.lastSequence())));
-}
+    /**
+     * Returns a response with the number of scanned events, the end of the page if a page was
+     * requested, the group table, and the last sequence number. Release 0.5.0 neither sends nor
+     * reads that number.
+     */
+    byte[] run(EventView view, ScanThreads threads) {
+        scan(view, plan::readsStream, selection, threads);
+        return threads.call(
+                budget, () -> response(Math.min(range.lastSequence(), view.lastSequence())));
+    }
 
-/** In time order, a page of time buckets finds its end early. */
-@Override public int compare(Extent left, Extent right) {
-return page == null ? super.compare(left, right) : Long.compare(left.minTimeNanos(), right.minTimeNanos());
-}
+    /** In time order, a page of time buckets finds its end early. */
+    @Override
+    public int compare(Extent left, Extent right) {
+        return page == null
+                ? super.compare(left, right)
+                : Long.compare(left.minTimeNanos(), right.minTimeNanos());
+    }
 
-@Override public boolean mayStopEarly() { return page != null; }
+    @Override
+    public boolean mayStopEarly() {
+        return page != null;
+    }
 
-@Override public @Nullable Set<String> columns() { return columns; }
+    @Override
+    public @Nullable Set<String> columns() {
+        return columns;
+    }
 
-@Override public boolean trySkip(String stream, ChunkTree node) {
-if (page == null) return super.trySkip(stream, node);
-Part part = partOf(node);
-return tables().stream().anyMatch(table -> trySkipOutsidePage(node.extent(), part, table));
-}
+    @Override
+    public boolean trySkip(String stream, ChunkTree node) {
+        if (page == null) return super.trySkip(stream, node);
+        Part part = partOf(node);
+        return tables().stream().anyMatch(table -> trySkipOutsidePage(node.extent(), part, table));
+    }
 
-private boolean trySkipOutsidePage(Extent extent, Part part, ChunkAggregator aggregator) {
-if (page == null || !aggregator.excludesTimes(Math.max(extent.minTimeNanos(), range.minTimeNanos()), Math.min(extent.maxTimeNanos(), range.maxTimeNanos()))) return false;
-// The first page counts the scanned events for the whole query.
-if (!page.after().isEmpty()) return true;
-if (!range.contains(extent)) return false;
-part.addScanned(extent.events());
-return true;
-}
+    private boolean trySkipOutsidePage(Extent extent, Part part, ChunkAggregator aggregator) {
+        if (page == null
+                || !aggregator.excludesTimes(
+                        Math.max(extent.minTimeNanos(), range.minTimeNanos()),
+                        Math.min(extent.maxTimeNanos(), range.maxTimeNanos()))) return false;
+        // The first page counts the scanned events for the whole query.
+        if (!page.after().isEmpty()) return true;
+        if (!range.contains(extent)) return false;
+        part.addScanned(extent.events());
+        return true;
+    }
 
-@Override public List<ScanTask<Object>> plan(Object worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
-Part part = partOf(leaf);
-var unread = new ArrayList<>(chunks);
-unread.removeIf(chunk -> !part.range().overlapsTimes(chunk));
-part.update(table -> unread.removeIf(chunk -> tryAddUnread(stream, chunk, part, table)));
-var tasks = new ArrayList<ScanTask<Object>>();
-for (EventChunk chunk : unread) tasks.add(new ScanTask<>(List.of(chunk), _ -> part.update(table -> read(stream, leaf, chunk, part, table))));
-return tasks;
-}
+    @Override
+    public List<ScanTask<Object>> plan(
+            Object worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
+        Part part = partOf(leaf);
+        var unread = new ArrayList<>(chunks);
+        unread.removeIf(chunk -> !part.range().overlapsTimes(chunk));
+        part.update(table -> unread.removeIf(chunk -> tryAddUnread(stream, chunk, part, table)));
+        var tasks = new ArrayList<ScanTask<Object>>();
+        for (EventChunk chunk : unread)
+            tasks.add(
+                    new ScanTask<>(
+                            List.of(chunk),
+                            _ -> part.update(table -> read(stream, leaf, chunk, part, table))));
+        return tasks;
+    }
 
-private boolean tryAddUnread(String stream, EventChunk chunk, Part part, ChunkAggregator aggregator) {
-if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return true;
-if (!part.range().contains(chunk) || !aggregator.tryAddUnread(stream, chunk)) return false;
-part.addScanned(chunk.size());
-return true;
-}
+    private boolean tryAddUnread(
+            String stream, EventChunk chunk, Part part, ChunkAggregator aggregator) {
+        if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return true;
+        if (!part.range().contains(chunk) || !aggregator.tryAddUnread(stream, chunk)) return false;
+        part.addScanned(chunk.size());
+        return true;
+    }
 
-private void read(String stream, ChunkTree.Leaf leaf, EventChunk chunk, Part part, ChunkAggregator aggregator) {
-if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return;
-boolean isWhole = part.range().contains(chunk);
-if (isWhole && selection.rulesOut(chunk)) {
-part.addScanned(chunk.size());
-return;
-}
-try (ChunkReader reader = columns == null ? chunk.open() : chunk.openPartly()) {
-BitSet rows = part.range().rows(chunk, reader);
-part.addScanned(part.range().count(chunk, rows));
-// The time range of a chunk can include its deleted events.
-boolean hasExactTimes = leaf.contentHash().isPresent() && !leaf.hasDeletions();
-if (isWhole && hasExactTimes && aggregator.tryAddOneSource(stream, chunk, reader)) return;
-selection.filter(stream, reader, rows);
-aggregator.add(stream, chunk, reader, rows);
-}
-}
+    private void read(
+            String stream,
+            ChunkTree.Leaf leaf,
+            EventChunk chunk,
+            Part part,
+            ChunkAggregator aggregator) {
+        if (trySkipOutsidePage(Extent.of(chunk), part, aggregator)) return;
+        boolean isWhole = part.range().contains(chunk);
+        if (isWhole && selection.rulesOut(chunk)) {
+            part.addScanned(chunk.size());
+            return;
+        }
+        try (ChunkReader reader = columns == null ? chunk.open() : chunk.openPartly()) {
+            BitSet rows = part.range().rows(chunk, reader);
+            part.addScanned(part.range().count(chunk, rows));
+            // The time range of a chunk can include its deleted events.
+            boolean hasExactTimes = leaf.contentHash().isPresent() && !leaf.hasDeletions();
+            if (isWhole && hasExactTimes && aggregator.tryAddOneSource(stream, chunk, reader))
+                return;
+            selection.filter(stream, reader, rows);
+            aggregator.add(stream, chunk, reader, rows);
+        }
+    }
 
-@Override ChunkAggregator newTable(boolean isReusable) {
-if (page == null) return new ChunkAggregator(isReusable ? reusableAggregation : aggregation, selection, budget);
-growingTables.incrementAndGet();
-return new ChunkAggregator(aggregation, selection, budget, new PageBounds(page, growingTables::get));
-}
+    @Override
+    ChunkAggregator newTable(boolean isReusable) {
+        if (page == null)
+            return new ChunkAggregator(
+                    isReusable ? reusableAggregation : aggregation, selection, budget);
+        growingTables.incrementAndGet();
+        return new ChunkAggregator(
+                aggregation, selection, budget, new PageBounds(page, growingTables::get));
+    }
 
-@Override boolean exceeds(ChunkAggregator aggregator, long groups, long heapBytes) {
-return aggregator.table().size() > groups || aggregator.table().heapBytes() > heapBytes;
-}
+    @Override
+    boolean exceeds(ChunkAggregator aggregator, long groups, long heapBytes) {
+        return aggregator.table().size() > groups || aggregator.table().heapBytes() > heapBytes;
+    }
 
-@Override byte[] drain(ChunkAggregator aggregator) { return aggregator.table().drainTo(new ValueOutput()); }
+    @Override
+    byte[] drain(ChunkAggregator aggregator) {
+        return aggregator.table().drainTo(new ValueOutput());
+    }
 
-@Override void merge(ChunkAggregator aggregator, ValueInput encoded, EventRange times) {
-aggregator.table().mergePanes(encoded, times.minTimeNanos(), times.maxTimeNanos());
-}
+    @Override
+    void merge(ChunkAggregator aggregator, ValueInput encoded, EventRange times) {
+        aggregator.table().mergePanes(encoded, times.minTimeNanos(), times.maxTimeNanos());
+    }
 
-private byte[] response(long lastSequence) {
-List<ChunkAggregator> all = tables().isEmpty() ? List.of(newTable(false)) : tables();
-growingTables.set(0);
-GroupTable merged = all.getFirst().table();
-for (ChunkAggregator other : all.subList(1, all.size())) merged.moveFrom(other.table());
-ValueOutput out = ShardResponse.success().writeLong(scanned());
-if (page != null) out.writeValues(merged.pageEnd());
-return merged.drainTo(out, new ValueOutput().writeLong(lastSequence).take());
-}
+    private byte[] response(long lastSequence) {
+        List<ChunkAggregator> all = tables().isEmpty() ? List.of(newTable(false)) : tables();
+        growingTables.set(0);
+        GroupTable merged = all.getFirst().table();
+        for (ChunkAggregator other : all.subList(1, all.size())) merged.moveFrom(other.table());
+        ValueOutput out = ShardResponse.success().writeLong(scanned());
+        if (page != null) out.writeValues(merged.pageEnd());
+        return merged.drainTo(out, new ValueOutput().writeLong(lastSequence).take());
+    }
 }

@@ -37,15 +37,19 @@ record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long
     }
 
     /** Returns the part of this range between two inclusive times. */
-EventRange between(long minNanos, long maxNanos) {
-return new EventRange(Math.max(minNanos, minTimeNanos), Math.min(maxNanos, maxTimeNanos), afterSequence, lastSequence);
-}
+    EventRange between(long minNanos, long maxNanos) {
+        return new EventRange(
+                Math.max(minNanos, minTimeNanos),
+                Math.min(maxNanos, maxTimeNanos),
+                afterSequence,
+                lastSequence);
+    }
 
-boolean overlapsTimes(EventChunk chunk) {
-return chunk.maxTimeNanos() >= minTimeNanos && chunk.minTimeNanos() <= maxTimeNanos;
-}
+    boolean overlapsTimes(EventChunk chunk) {
+        return chunk.maxTimeNanos() >= minTimeNanos && chunk.minTimeNanos() <= maxTimeNanos;
+    }
 
-/** Returns whether all events of the chunk are in this range. */
+    /** Returns whether all events of the chunk are in this range. */
     boolean contains(EventChunk chunk) {
         return containsTimes(chunk) && containsSequences(chunk);
     }

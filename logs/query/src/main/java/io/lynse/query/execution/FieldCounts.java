@@ -53,7 +53,7 @@ final class FieldCounts {
     private final boolean isBounded;
     private final Set<String> onlyNames;
     private final Map<String, Field> fields = new HashMap<>();
-private long heapBytes;
+    private long heapBytes;
 
     /** Creates a table of all names. */
     FieldCounts(QueryBudget budget) {
@@ -81,7 +81,8 @@ private long heapBytes;
         if (field == null) {
             if (isBounded && fields.size() == 2 * NAMES_KEPT) evict();
             field = new Field(name);
-            budget.reserve(field.heapBytes()); heapBytes += field.heapBytes();
+            budget.reserve(field.heapBytes());
+            heapBytes += field.heapBytes();
             fields.put(name, field);
         }
         field.countByType[TYPES.indexOf(type)] += count;
@@ -104,9 +105,13 @@ private long heapBytes;
             fields.remove(evicted.name);
             bytes += evicted.heapBytes();
         }
-        budget.release(bytes); heapBytes -= bytes; }
+        budget.release(bytes);
+        heapBytes -= bytes;
+    }
 
-synchronized long heapBytes() { return heapBytes; }
+    synchronized long heapBytes() {
+        return heapBytes;
+    }
 
     /** Returns the number of names. */
     synchronized int size() {

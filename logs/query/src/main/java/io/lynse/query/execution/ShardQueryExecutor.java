@@ -12,7 +12,6 @@ import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowOrder;
-import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
@@ -273,7 +272,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
             EventView view,
             QueryBudget budget) {
         var scan = new AggregateScan(scope, lastSequence, partialResults, page, budget);
-byte[] response = scan.run(view, threads);
+        byte[] response = scan.run(view, threads);
         scannedEvents.add(scan.scanned());
         return response;
     }

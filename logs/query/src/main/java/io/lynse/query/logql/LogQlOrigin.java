@@ -65,12 +65,11 @@ public record LogQlOrigin(
         return origin;
     }
 
-    /**
-     * Returns a query without the times of its steps, or null if it does not embed LogQL. */
-public static @Nullable String withoutTimes(String query) {
+    /** Returns a query without the times of its steps, or null if it does not embed LogQL. */
+    public static @Nullable String withoutTimes(String query) {
         if (query.startsWith("| logql fields ") || query.startsWith("| logql labels "))
             return query;
-        if ( !query.startsWith("| logql metric ")) return null;
+        if (!query.startsWith("| logql metric ")) return null;
         int end = query.lastIndexOf('"') + 1;
         return STEPS.matcher(query.substring(end)).matches() ? query.substring(0, end) : null;
     }
