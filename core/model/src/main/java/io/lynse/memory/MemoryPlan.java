@@ -117,7 +117,7 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case FILTER_CODE_CACHE -> Allowance.upTo(heap / 8);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
-            case SEGMENT_INDEX_CACHE, REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 32);
+            case SEGMENT_INDEX_CACHE, REMOTE_READ_AHEAD -> Allowance.upTo(heap / 32);
             case CHUNK_DIRECTORY_CACHE, CHUNK_INDEX_CACHE -> Allowance.upTo(heap / 64);
             case SEGMENT_COUNT_CACHE, REMOTE_FRAME_CACHE -> Allowance.upTo(heap / 128);
 
@@ -167,7 +167,7 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
         // Transfers must leave most of the S3 client's 256 connections to queries.
         int transfers = Math.min(scale, 4);
         return new Concurrency(
-                2 * scale, scale, 3 * transfers, 2 * transfers, 4 * transfers, 16 * transfers);
+                2 * scale, scale, 3 * transfers, 2 * transfers, 4 * transfers, 32 + 32 * transfers);
     }
 
     /**

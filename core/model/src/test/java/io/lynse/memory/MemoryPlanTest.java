@@ -79,7 +79,7 @@ class MemoryPlanTest {
         assertThat(plan.concurrency())
                 .isEqualTo(
                         new MemoryPlan.Concurrency(
-                                flushes, merges, 3 * factor, 2 * factor, 4 * factor, 16 * factor));
+                                flushes, merges, 3 * factor, 2 * factor, 4 * factor, 32 + 32 * factor));
         assertThat(plan.bytesMax(MemoryUse.LOG_MEMTABLES)).isEqualTo(logMib * MIB);
         assertThat(plan.bytesMax(MemoryUse.OFF_HEAP_VECTOR_MEMTABLES)).isEqualTo(vectorMib * MIB);
     }

@@ -112,7 +112,7 @@ class RangedAnswersIT {
             for (int state = 0; state < 4; state++) {
                 if (state == 2) {
                     stream.node.stop();
-                    for (Path file : stream.node.files(".index")) Files.delete(file);
+                    for (Path file : stream.node.files(".ranges")) Files.delete(file);
                 }
                 stream.restart(state == 3 ? 3 * indexBytes : RemoteStream.CACHE_BYTES);
                 for (int i = 0; i < queries.size(); i++) {

@@ -118,7 +118,7 @@ class RangedReadsIT {
     }
 
     private List<Path> indexes() throws IOException {
-        return stream.node.files(".index");
+        return stream.node.files(".ranges");
     }
 
     private void assertSendsNoRequest(Runnable query) {
@@ -154,7 +154,7 @@ class RangedReadsIT {
 
         assertThat(stream.run("search " + ABSENT)).isEmpty();
 
-        assertThat(stream.stats().indexRebuilds()).isEqualTo(1);
+        assertThat(stream.stats().filterFetches()).isEqualTo(1);
         assertThat(missing).exists();
     }
 
@@ -234,12 +234,12 @@ class RangedReadsIT {
 
         for (int chunk = 5; chunk < CHUNKS; chunk += BLOCK_CHUNKS) assertFinds(chunk);
 
-        assertThat(stream.stats().indexRebuilds()).isEqualTo(4);
+        assertThat(stream.stats().filterFetches()).isEqualTo(4);
         assertThat(stream.store.downloads()).isEmpty();
         assertThat(indexes()).isEqualTo(files);
         stream.restart(RemoteStream.CACHE_BYTES);
         assertFinds(CHUNK);
-        assertThat(stream.stats().indexRebuilds()).isZero();
+        assertThat(stream.stats().filterFetches()).isZero();
     }
 
     @Test
@@ -252,7 +252,7 @@ class RangedReadsIT {
 
         assertThat(stream.store.downloads()).hasSize(BLOCKS);
         assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(4 * BLOCKS);
-        assertThat(stream.stats().indexRebuilds()).isZero();
+        assertThat(stream.stats().filterFetches()).isZero();
         TestStreams.waitUntil(() -> indexes().size() == BLOCKS);
     }
 

@@ -143,7 +143,7 @@ class RemoteSummariesIT {
         appendBlock("web", _ -> "two");
         List<Object> local = answers(QUERIES);
         upload(3);
-        TestStreams.waitUntil(() -> node.files(".index").size() == 3);
+        TestStreams.waitUntil(() -> node.files(".ranges").size() == 3);
         node.resources.cache.evict(Long.MAX_VALUE);
 
         assertThat(answers(QUERIES)).isEqualTo(local);

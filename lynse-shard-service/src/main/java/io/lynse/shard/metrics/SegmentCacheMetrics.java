@@ -18,7 +18,7 @@ record SegmentCacheMetrics(StreamServices services) implements MeterBinder {
         gauge(registry, "bytes", CacheStats::bytes);
         gauge(registry, "limit.bytes", CacheStats::bytesMax);
         gauge(registry, "index.bytes", CacheStats::indexBytes);
-        counter(registry, "index.rebuilds", CacheStats::indexRebuilds);
+        counter(registry, "index.rebuilds", CacheStats::filterFetches);
         counter(registry, "requests", CacheStats::requests);
         counter(registry, "hits", CacheStats::hits);
         counter(registry, "misses", CacheStats::misses);

@@ -92,7 +92,7 @@ final class RemoteLogsTrial {
                 new CheckedQuery(
                         "* | where len(_raw) > 0 | stats count",
                         data -> data.at("/rows/0/0").asLong(-1) == events));
-        for (Path file : files(".index")) Files.delete(file);
+        for (Path file : files(".ranges")) Files.delete(file);
         measureCold(
                 "trace_unindexed", "one id without indexes", query(trials, "trace_field_ms", 5));
     }

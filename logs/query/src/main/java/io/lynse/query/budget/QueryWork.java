@@ -108,7 +108,13 @@ public final class QueryWork {
         }
     }
 
-    /** Counts work. Can pause, and throws if the query has ended. */
+    /** Returns the budget of the current request, or null outside the {@link QueryThreads}. */
+public static @Nullable QueryBudget currentBudget() {
+    QueryWork work = current();
+    return work == null ? null : work.budget;
+}
+
+/** Counts work. Can pause, and throws if the query has ended. */
     public static void count(long steps) {
         QueryWork work = current();
         if (work != null && (work.stepsLeft -= steps) < 0) work.checkpoint();
@@ -151,21 +157,7 @@ public final class QueryWork {
         if (work != null) work.growTo(work.allocatedBytes + bytes);
     }
 
-    /**
-     * Charges a buffer that outlives a row, such as a downloaded chunk.
-     *
-     * @return releases the bytes; the caller must run it once, before the query ends
-     */
-    public static Runnable reserveBuffer(long bytes) {
-        QueryWork work = current();
-        if (work == null) return () -> {};
-        try {
-            work.budget.reserve(bytes);
-        } catch (QueryException refused) {
-            throw work.failed(refused);
-        }
-        return () -> work.budget.release(bytes);
-    }
+    
 
     /** Returns the argument for a later {@link #releaseTo}. */
     public static long mark() {

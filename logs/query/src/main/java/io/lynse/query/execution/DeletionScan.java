@@ -1,5 +1,8 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.EventChunk;
+import java.util.TreeMap;
+import io.lynse.query.source.ChunkTree;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.query.budget.QueryBudget;
@@ -22,14 +25,16 @@ import java.util.List;
  * of their names, and each stream in the order of its sequence numbers.
  */
 final class DeletionScan {
-    private static final int STEP_CHUNKS = 32;
+    
 
-    // A page ends after the step that reaches one of these. They bound the size of the log entry,
+    // A page ends after the chunks that reach one of these. They bound the size of the log entry,
     // and the time to build it.
     private static final int PAGE_CHUNKS = 64;
     private static final int PAGE_EVENTS = 100_000;
 
-    /** A match is held in several arrays while the entry is built. */
+    private static final int PRUNED_NODES_MAX = 4096;
+
+/** A match is held in several arrays while the entry is built. */
     private static final int MATCH_BYTES = 48;
 
     /**
@@ -139,22 +144,79 @@ final class DeletionScan {
 
     /** Returns the sequence number up to which the stream was read. */
     private long scan(String stream, EventRange range) {
-        List<StreamChunk> chunks = range.chunks(view, stream::equals);
-        chunks.sort(Comparator.comparingLong(each -> each.chunk().firstSequence()));
-        long last = 0;
-        for (int from = 0, to = 0; from < chunks.size(); from = to) {
-            // The next page resumes after a sequence number, so a step includes all overlapping
-            // chunks.
-            while (to < chunks.size()
-                    && (to < from + STEP_CHUNKS || chunks.get(to).chunk().firstSequence() <= last))
-                last = Math.max(last, chunks.get(to++).chunk().lastSequence());
-            threads.<StreamChunk>forEach(
-                    chunks.subList(from, to), budget, () -> source -> read(source, range));
-            if (!request.dryRun() && (found.size() >= PAGE_CHUNKS || matches >= PAGE_EVENTS))
-                return last;
-        }
-        return range.lastSequence();
+        var visitor = new StreamVisitor(range);
+new ChunkScan<>(view, stream::equals, range, plan.selection(), visitor).run(threads, budget);
+long end = isFull() ? visitor.startedSequence : range.lastSequence();
+visitor.countPruned(end);
+return end;
+}
+
+private synchronized boolean isFull() {
+    return !request.dryRun() && (found.size() >= PAGE_CHUNKS || matches >= PAGE_EVENTS);
+}
+
+/** The next page resumes after a sequence number, so a page includes all chunks that overlap each other, or none of them. */
+private final class StreamVisitor implements ScanVisitor<EventRange> {
+    private final EventRange range;
+
+    /** The pruned events that may be beyond this page, by the first sequence number of their node. */
+    private final TreeMap<Long, Long> pruned = new TreeMap<>();
+
+    private long startedSequence;
+
+    StreamVisitor(EventRange range) { this.range = range; }
+
+    @Override
+    public EventRange newWorker() { return range; }
+
+    @Override
+    public boolean mayStopEarly() { return !request.dryRun(); }
+
+    @Override
+    public boolean trySkip(String stream, ChunkTree node) {
+        if (!isFull() && pruned.size() > PRUNED_NODES_MAX) countPruned(Long.MAX_VALUE);
+        return isBeyondPage(node.extent().firstSequence());
     }
+
+    private synchronized boolean isBeyondPage(long sequence) { return sequence > startedSequence && isFull(); }
+
+    @Override
+    public synchronized void onPruned(String stream, ChunkTree node, long events) {
+        pruned.merge(node.extent().firstSequence(), events, Long::sum);
+    }
+
+    void countPruned(long lastSequence) {
+        for (long events : pruned.headMap(lastSequence, true).values()) scanned += events;
+        pruned.clear();
+    }
+
+    @Override
+    public List<ScanTask<EventRange>> plan(EventRange worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> listed) {
+        List<EventChunk> chunks = listed.stream().sorted(Comparator.comparingLong(EventChunk::firstSequence)).toList();
+        var tasks = new ArrayList<ScanTask<EventRange>>();
+        for (int from = 0, to = 0; from < chunks.size(); from = to) {
+            long last = chunks.get(from).firstSequence();
+            while (to < chunks.size() && chunks.get(to).firstSequence() <= last) last = Math.max(last, chunks.get(to++).lastSequence());
+            for (EventChunk chunk : chunks.subList(from, to)) tasks.add(task(new StreamChunk(stream, chunk), last));
+        }
+        return tasks;
+    }
+
+    private ScanTask<EventRange> task(StreamChunk source, long overlapEnd) {
+        return new ScanTask<>(List.of(source.chunk()), _ -> {
+            if (tryStart(source.chunk(), overlapEnd)) read(source, range);
+        });
+    }
+
+    private synchronized boolean tryStart(EventChunk chunk, long overlapEnd) {
+        if (isBeyondPage(chunk.firstSequence())) return false;
+        startedSequence = Math.max(startedSequence, overlapEnd);
+        return true;
+    }
+
+    @Override
+    public boolean needs(List<EventChunk> chunks) { return !isBeyondPage(chunks.getFirst().firstSequence()); }
+}
 
     private void read(StreamChunk source, EventRange range) {
         try (ChunkReader reader = source.chunk().open()) {

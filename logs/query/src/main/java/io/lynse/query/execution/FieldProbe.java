@@ -1,5 +1,11 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.StreamSummary;
+import org.jspecify.annotations.Nullable;
+import io.lynse.query.plan.QueryPlan;
+import java.util.PriorityQueue;
+import io.lynse.query.source.ChunkTree;
+import java.util.ArrayDeque;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.source.ChunkReader;
@@ -18,23 +24,29 @@ import java.util.List;
  * from each stream in turn, newest first, because the newest chunks are rarely remote.
  */
 final class FieldProbe {
-    private record Ranked(int rankInStream, EventChunk chunk) {}
+    
 
-    private FieldProbe() {}
+    private static final Comparator<ChunkTree> NEWEST_FIRST = Comparator.comparingLong((ChunkTree node) -> node.extent().lastSequence()).reversed();
+
+private FieldProbe() {}
 
     /**
      * Returns the response: whether every chunk was read, the number of events in the chunks that
      * were read, and their {@link FieldCounts}.
      */
     static byte[] run(ShardRequest.FindFields request, EventView view, QueryBudget budget) {
-        List<EventChunk> chunks = chunks(request.scope(), view);
+        ArrayDeque<StreamCursor> streams = streams(request.scope(), view);
         var missing = new HashSet<>(request.names());
         var counts = new FieldCounts(budget);
         long events = 0;
         int read = 0;
-        while (read < Math.min(chunks.size(), request.chunksMax()) && !missing.isEmpty()) {
+        while (read < request.chunksMax() && !streams.isEmpty() && !missing.isEmpty()) {
             budget.checkDeadline();
-            EventChunk chunk = chunks.get(read++);
+            StreamCursor stream = streams.remove();
+EventChunk chunk = stream.next();
+if (chunk == null) continue;
+read++;
+streams.add(stream);
             try (ChunkReader reader = chunk.open()) {
                 List<FieldSummary> fields = reader.fieldSummaries();
                 fields.forEach(field -> missing.remove(field.name()));
@@ -43,23 +55,36 @@ final class FieldProbe {
             events += chunk.size();
         }
         ValueOutput out =
-                ShardResponse.success().writeBoolean(read == chunks.size()).writeLong(events);
+                ShardResponse.success().writeBoolean(streams.stream().allMatch(each -> each.next() == null)).writeLong(events);
         return counts.write(out).take();
     }
 
-    private static List<EventChunk> chunks(ShardRequest.Scope scope, EventView view) {
-        var newestFirst =
-                new ArrayList<>(
-                        EventRange.of(scope, Long.MAX_VALUE)
-                                .chunks(view, scope.plan()::readsStream));
-        newestFirst.sort(
-                Comparator.comparingLong((StreamChunk each) -> each.chunk().lastSequence())
-                        .reversed());
-        var ranks = new HashMap<String, Integer>();
-        var ranked = new ArrayList<Ranked>();
-        for (StreamChunk each : newestFirst)
-            ranked.add(new Ranked(ranks.merge(each.stream(), 1, Integer::sum), each.chunk()));
-        ranked.sort(Comparator.comparingInt(Ranked::rankInStream));
-        return ranked.stream().map(Ranked::chunk).toList();
+    private static ArrayDeque<StreamCursor> streams(ShardRequest.Scope scope, EventView view) {
+    var cursors = new ArrayList<StreamCursor>();
+    QueryPlan plan = scope.plan();
+    for (StreamSummary stream : view.streams()) {
+        if (scope.minTimeNanos() > scope.maxTimeNanos() || !plan.readsStream(stream.name())) continue;
+        var cursor = new StreamCursor();
+        if (cursor.nodes.addAll(view.chunkTrees(stream.name(), scope.minTimeNanos(), scope.maxTimeNanos(), 0))) cursors.add(cursor);
     }
+    cursors.sort(Comparator.comparing(cursor -> cursor.nodes.element(), NEWEST_FIRST));
+    return new ArrayDeque<>(cursors);
+}
+
+/** Lists the chunks of a stream newest first, one segment at a time. */
+private static final class StreamCursor {
+    final PriorityQueue<ChunkTree> nodes = new PriorityQueue<>(NEWEST_FIRST);
+    private final PriorityQueue<EventChunk> chunks = new PriorityQueue<>(Comparator.comparingLong(EventChunk::lastSequence).reversed());
+
+    @Nullable EventChunk next() {
+        while (chunks.isEmpty() && !nodes.isEmpty()) {
+            switch (nodes.remove()) {
+                case ChunkTree.Branch branch -> nodes.addAll(branch.children().get());
+                case ChunkTree.Block block -> nodes.addAll(block.children().get());
+                case ChunkTree.Leaf leaf -> chunks.addAll(ChunkTree.listAll(List.of(leaf)));
+            }
+        }
+        return chunks.poll();
+    }
+}
 }

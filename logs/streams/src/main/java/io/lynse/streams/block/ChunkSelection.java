@@ -8,7 +8,7 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.streams.remote.RemoteSegment;
-import io.lynse.streams.remote.ScanPattern;
+
 import io.lynse.streams.segment.MaskedChunk;
 
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Presents the blocks of a stream as the {@link ChunkTree} of one request. The times are inclusive.
  */
 record ChunkSelection(
-        long minTimeNanos, long maxTimeNanos, long afterSequence, ScanPattern pattern) {
+        long minTimeNanos, long maxTimeNanos, long afterSequence) {
     /** Returns a node for each tree that can have selected events. */
     List<ChunkTree> nodes(BlockTree... trees) {
         return Stream.of(trees)
@@ -50,7 +50,7 @@ case BlockTree.OneBlock(EventBlock block, BlockTotals totals) -> new ChunkTree.B
         var leaves = new ArrayList<ChunkTree>();
         for (RemoteSegment segment : block.remote()) {
             if (!segment.object().overlaps(minTimeNanos, maxTimeNanos)) continue;
-            leaves.add(leaf(block, segment.object().description(), () -> segment.startListing(pattern)));
+            leaves.add(leaf(block, segment.object().description(), segment::startListing));
 }
 for (StoredSegment segment : block.segments())
     leaves.add(leaf(block, segment.description(), () -> () -> chunksOf(block.stream(), segment)));

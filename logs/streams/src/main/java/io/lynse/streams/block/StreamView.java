@@ -14,7 +14,7 @@ import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.streams.remote.RemoteSegment;
-import io.lynse.streams.remote.ScanPattern;
+
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.EventHash;
@@ -172,7 +172,7 @@ public final class StreamView implements EventView {
     @Override
     public List<ChunkTree> chunkTrees(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
-        return new ChunkSelection(minTimeNanos, maxTimeNanos, afterSequence, new ScanPattern())
+        return new ChunkSelection(minTimeNanos, maxTimeNanos, afterSequence)
                 .nodes(trees.getOrDefault(stream, BlockTree.EMPTY));
     }
 

@@ -1,264 +1,263 @@
 package io.lynse.streams.remote;
 
-import io.lynse.memory.MemoryAccount;
-import io.lynse.memory.MemoryPlan;
-import io.lynse.memory.MemoryPool;
-import io.lynse.memory.MemoryUse;
-import io.lynse.streams.segment.LocalSegmentInput;
-import io.lynse.streams.segment.SegmentInput;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.NavigableSet;
+import org.slf4j.LoggerFactory;
 import java.util.SequencedSet;
+import org.slf4j.Logger;
+import io.lynse.memory.MemoryPlan;
+import java.util.ArrayList;
 import java.util.TreeSet;
+import java.nio.file.Files;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
+import java.util.Map;
+import java.util.List;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.util.HashMap;
+import io.lynse.memory.MemoryUse;
+import org.jspecify.annotations.Nullable;
+import java.nio.channels.FileChannel;
+import java.util.LinkedHashSet;
 
 /**
  * Keeps the files of the {@link SegmentCache} within its size, and decides which ones to evict.
+ * Bytes are reserved before they are written, and released only after the file is deleted.
  * Thread-safe. The owners of the files guard their own state with this object's monitor.
  *
- * <p>Bytes are reserved before they are written, and released only after the file is deleted.
- * <i>Data files</i> are evicted in LRU order, unless a reader pins them. <i>Indexes</i> get up to
- * half of the space, and only the index of a newer block displaces one. With LRU, a lookup in more
- * blocks than have room would rebuild every index each time.
+ * <p><i>Index files</i> get up to half of the space, and only one of a higher rank displaces
+ * another. With LRU, a lookup in more blocks than have room would never have a hit.
+ *
+ * <p><i>Data files</i> form a segmented LRU. A file starts on probation, and is protected once a
+ * second query needs it. A scan therefore displaces only files on probation. Each query can protect
+ * only a small share, because two scans of the same range would otherwise protect all of it.
  */
 final class CacheSpace {
     private static final Logger log = LoggerFactory.getLogger(CacheSpace.class);
+    private static final int FILE_HEAP_BYTES = 512;
+    private static final int TRACKED_QUERIES_MAX = 256;
 
-    /** A file in the cache. The monitor of the space guards the mutable fields. */
-    static final class CacheFile {
-        final Path path;
-        final SegmentInput input;
-        private final Runnable onRemoval;
-        private long bytes;
-        private long unwrittenBytes;
-        private long heapBytes;
-        private long arrivalMillis;
-        private int pins;
-        private boolean removed;
+    /** Applies to each kind of file, and bounds their heap. */
+    private static final long FILES_MAX = MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_FRAME_CACHE) / FILE_HEAP_BYTES;
 
-        /**
-         * @param onRemoval runs once, with the monitor of the space
-         */
-        CacheFile(Path path, Runnable onRemoval) {
-            this.path = path;
-            this.onRemoval = onRemoval;
-            input = new LocalSegmentInput(path);
+    /** Files in the order of their eviction. */
+    private static final class Tier {
+        final SequencedSet<Usage> files;
+        long bytes;
+
+        Tier(SequencedSet<Usage> files) { this.files = files; }
+    }
+
+    private static final class Usage {
+        final CacheFile file;
+        final long rank;
+        final long number;
+        Tier tier;
+        long bytes;
+        long unwrittenBytes;
+        int writer;
+
+        Usage(CacheFile file, long rank, long number, Tier tier) {
+            this.file = file;
+            this.rank = rank;
+            this.number = number;
+            this.tier = tier;
         }
     }
 
     private final long bytesMax;
     private final LongSupplier diskHeadroom;
-    private final MemoryAccount memory;
-
-    // Each set is in the order of eviction.
-    private final SequencedSet<CacheFile> data = new LinkedHashSet<>();
-    private final NavigableSet<CacheFile> indexes =
-            new TreeSet<>(
-                    Comparator.comparingLong((CacheFile file) -> file.arrivalMillis)
-                            .thenComparing(file -> file.path));
+    private final Map<CacheFile, Usage> usages = new HashMap<>();
+    private final Tier probation = new Tier(new LinkedHashSet<>());
+    private final Tier reused = new Tier(new LinkedHashSet<>());
+    private final Tier indexes = new Tier(new TreeSet<>(Comparator.comparingLong((Usage each) -> each.rank).thenComparingLong(each -> each.number)));
+    private final LinkedHashMap<Integer, Long> protectedBytesByQuery = new LinkedHashMap<>();
+    private long lastNumber;
     private long usedBytes;
-    private long indexBytes;
     private long unwrittenBytes;
     private long evictions;
 
     CacheSpace(long bytesMax, LongSupplier diskHeadroom) {
         this.bytesMax = bytesMax;
         this.diskHeadroom = diskHeadroom;
-        MemoryUse use = MemoryUse.REMOTE_FRAME_CACHE;
-        memory =
-                MemoryPool.ofThisProcess()
-                        .openEvictable(
-                                use, MemoryPlan.ofThisProcess().bytesMax(use), this::evictHeap);
     }
 
     /** Adds a data file, or reserves more space for it. Returns false if there is no room. */
-    synchronized boolean grow(CacheFile file, long bytes, long heapBytes) {
-        file.pins++;
-        boolean fits = !file.removed && makeRoom(bytes, diskHeadroom.getAsLong());
-        file.pins--;
-        if (!fits) return false;
-        data.addLast(file);
-        reserve(file, bytes);
-        file.heapBytes += heapBytes;
-        memory.add(heapBytes);
-        evictHeap(memory.usedBytes() - memory.capacity());
-        return !file.removed;
+    synchronized boolean growData(CacheFile file, long bytes, int query) {
+        limitReused();
+        if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
+        if (!usages.containsKey(file) && probation.files.size() + reused.files.size() >= FILES_MAX)
+            evict(select(List.of(probation), 1, file));
+        Usage usage = reserve(file, bytes, 0, probation);
+        usage.writer = query;
+        // A file that a scan extends must not take the protected space with it.
+        move(usage, usage.tier.equals(reused) && tryProtect(query, bytes) ? reused : probation);
+        return true;
     }
 
-    /** Returns whether the share of the indexes has room, after any older ones are evicted. */
-    synchronized boolean hasRoomForIndex(long bytes, long arrivalMillis) {
-        long excess = indexBytes + bytes - bytesMax / 2;
-        for (CacheFile file : indexes) {
-            if (excess <= 0 || file.arrivalMillis >= arrivalMillis) break;
-            excess -= file.bytes;
+    /** Records that a query has found its range in a data file. */
+    synchronized void onHit(CacheFile file, int query) {
+        Usage usage = usages.get(file);
+        if (usage == null) return;
+        boolean isReused = usage.tier.equals(reused) || (usage.writer != query && tryProtect(query, usage.bytes));
+        move(usage, isReused ? reused : probation);
+    }
+
+    private boolean tryProtect(int query, long bytes) {
+        long before = protectedBytesByQuery.getOrDefault(query, 0L);
+        protectedBytesByQuery.putLast(query, before + bytes);
+        if (protectedBytesByQuery.size() > TRACKED_QUERIES_MAX) protectedBytesByQuery.pollFirstEntry();
+        return before < (bytesMax - indexes.bytes) / 4;
+    }
+
+    /** Leaves a quarter of the space for data to new files. */
+    private void limitReused() {
+        long available = usedBytes + Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong()) - indexes.bytes;
+        while (reused.bytes > Math.max(0, available / 4 * 3) || reused.files.size() > FILES_MAX / 4 * 3)
+            move(reused.files.getFirst(), probation);
+    }
+
+    private static void move(Usage usage, Tier to) {
+        usage.tier.files.remove(usage);
+        usage.tier.bytes -= usage.bytes;
+        usage.tier = to;
+        to.files.add(usage);
+        to.bytes += usage.bytes;
+    }
+
+    /** Returns whether the share of the indexes has room, after any of a lower rank are evicted. */
+    synchronized boolean hasRoomForIndex(long bytes, long rank) {
+        long excess = indexExcess(bytes);
+        for (Usage each : indexes.files) {
+            if (excess <= 0 || each.rank >= rank) break;
+            excess -= each.bytes;
         }
         return excess <= 0;
     }
 
+    private long indexExcess(long bytes) {
+        return Math.max(indexes.bytes + bytes - bytesMax / 2, indexes.files.size() < FILES_MAX ? 0 : 1);
+    }
+
     /**
-     * Adds an index. Returns false if there is no room.
+     * Adds an index file, or reserves more space for it. Returns false if there is no room.
      *
-     * @param arrivalMillis the arrival time of the newest event of its block
-     * @param exists whether the file is already written
+     * @param exists whether the bytes are already written
      */
-    synchronized boolean addIndex(CacheFile file, long bytes, long arrivalMillis, boolean exists) {
-        if (!hasRoomForIndex(bytes, arrivalMillis)) return false;
-        evict(select(indexes, indexBytes + bytes - bytesMax / 2, each -> each.bytes));
-        if (!makeRoom(bytes, exists ? Long.MAX_VALUE : diskHeadroom.getAsLong())) return false;
-        file.arrivalMillis = arrivalMillis;
-        indexes.add(file);
-        indexBytes += bytes;
-        reserve(file, bytes);
+    synchronized boolean growIndex(CacheFile file, long bytes, long rank, boolean exists) {
+        if (!hasRoomForIndex(bytes, rank)) return false;
+        evict(select(List.of(indexes), indexExcess(bytes), file));
+        if (!makeRoom(file, bytes, exists ? Long.MAX_VALUE : diskHeadroom.getAsLong(), List.of(probation, reused))) return false;
+        reserve(file, bytes, rank, indexes);
         if (exists) onWritten(file, bytes);
         return true;
     }
 
-    private void reserve(CacheFile file, long bytes) {
-        file.bytes += bytes;
-        file.unwrittenBytes += bytes;
+    private Usage reserve(CacheFile file, long bytes, long rank, Tier tierIfNew) {
+        Usage usage = usages.computeIfAbsent(file, _ -> new Usage(file, rank, ++lastNumber, tierIfNew));
+        usage.tier.files.add(usage);
+        usage.tier.bytes += bytes;
+        usage.bytes += bytes;
+        usage.unwrittenBytes += bytes;
         usedBytes += bytes;
         unwrittenBytes += bytes;
+        return usage;
+    }
+
+    /** The monitor ensures that no file is created after its removal. */
+    synchronized FileChannel openForAppend(CacheFile file) throws IOException {
+        Usage usage = usages.get(file);
+        if (usage == null) throw new IOException("the file was evicted");
+        Path directory = file.path.getParent();
+        if (!usage.tier.equals(indexes) && directory != null && !Files.isDirectory(directory)) Files.createDirectories(directory);
+        return FileChannel.open(file.path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Records that reserved bytes are on the disk, or will not be written. */
     synchronized void onWritten(CacheFile file, long bytes) {
-        long written = Math.min(bytes, file.unwrittenBytes); // 0 after a deletion
-        file.unwrittenBytes -= written;
-        unwrittenBytes -= written;
+        Usage usage = usages.get(file);
+        if (usage == null) return;
+        usage.unwrittenBytes -= bytes;
+        unwrittenBytes -= bytes;
     }
 
     /** Evicts nothing unless that frees enough space. */
-    private boolean makeRoom(long bytes, long headroom) {
+    private boolean makeRoom(CacheFile growing, long bytes, long headroom, List<Tier> tiers) {
         if (bytes > bytesMax) return false;
         long excess = bytes - Math.min(bytesMax - usedBytes, headroom - unwrittenBytes);
-        List<CacheFile> victims = select(data, excess, file -> file.bytes);
-        if (victims.stream().mapToLong(file -> file.bytes).sum() < excess) return false;
+        List<Usage> victims = select(tiers, excess, growing);
+        if (victims.stream().mapToLong(each -> each.bytes).sum() < excess) return false;
         long usedBefore = usedBytes;
         evict(victims);
         return usedBefore - usedBytes >= excess; // a deletion can fail
     }
 
-    /** Evicts at least this many bytes, or else all unpinned files. Indexes are evicted last. */
+    /** Evicts at least this many bytes, or else all files. Indexes are evicted last. */
     synchronized void evict(long bytes) {
-        long target = usedBytes - bytes;
-        evict(select(data, bytes, file -> file.bytes));
-        evict(select(indexes, usedBytes - target, file -> file.bytes));
+        evict(select(List.of(probation, reused, indexes), bytes, null));
     }
 
-    private synchronized void evictHeap(long bytes) {
-        evict(select(data, bytes, file -> file.heapBytes));
-    }
-
-    private void evict(List<CacheFile> victims) {
-        victims.forEach(this::remove);
+    private void evict(List<Usage> victims) {
+        for (Usage each : victims) remove(each.file);
         evictions += victims.size();
     }
 
-    /** Returns the first unpinned files of at least this total size, or else all of them. */
-    private static List<CacheFile> select(
-            Iterable<CacheFile> files, long bytes, ToLongFunction<CacheFile> size) {
-        var found = new ArrayList<CacheFile>();
+    /** Returns the first files of at least this total size, or else all of them. */
+    private static List<Usage> select(List<Tier> tiers, long bytes, @Nullable CacheFile spared) {
+        var found = new ArrayList<Usage>();
         long missing = bytes;
-        for (CacheFile file : files) {
-            if (missing <= 0) break;
-            if (file.pins > 0 || size.applyAsLong(file) == 0) continue;
-            found.add(file);
-            missing -= size.applyAsLong(file);
+        for (Tier tier : tiers) {
+            for (Usage each : tier.files) {
+                if (missing <= 0) return found;
+                if (each.file.equals(spared)) continue;
+                found.add(each);
+                missing -= each.bytes;
+            }
         }
         return found;
     }
 
-    /** Makes a data file the most recently used one. */
-    synchronized void touch(CacheFile file) {
-        if (!file.removed) data.addLast(file);
-    }
-
-    synchronized void pin(CacheFile file) {
-        file.pins++;
-        touch(file);
-    }
-
-    synchronized void unpin(CacheFile file) {
-        if (--file.pins == 0 && file.removed) delete(file);
-    }
-
-    /** Deletes a file as soon as no reader pins it. */
-    synchronized void remove(CacheFile file) {
-        if (unlist(file) && file.pins == 0) delete(file);
-    }
-
-    /** Stops managing an index, without deleting it. */
-    synchronized void forget(CacheFile file) {
-        if (!unlist(file)) return;
-        file.input.close();
-        release(file);
-    }
-
-    private boolean unlist(CacheFile file) {
-        if (file.removed) return false;
-        file.removed = true;
-        if (!data.remove(file) && indexes.remove(file)) indexBytes -= file.bytes;
-        memory.release(file.heapBytes);
-        file.onRemoval.run();
+    /** Deletes a file. Returns false if it was already removed. */
+    synchronized boolean remove(CacheFile file) {
+        Usage usage = usages.get(file);
+        if (usage == null) return false;
+        forget(file);
+        try {
+            if (Files.exists(file.path)) Files.deleteIfExists(file.path);
+        } catch (IOException failure) {
+            usedBytes += usage.bytes;
+            log.atWarn().addKeyValue("path", file.path).setCause(failure).log("failed to delete a file of the segment cache");
+        }
         return true;
     }
 
-    private void delete(CacheFile file) {
-        file.input.close();
-        try {
-            if (Files.exists(file.path)) Files.deleteIfExists(file.path);
-            release(file);
-        } catch (IOException failure) {
-            log.atWarn()
-                    .addKeyValue("path", file.path)
-                    .setCause(failure)
-                    .log("failed to delete a file of the segment cache");
-        }
-    }
-
-    private void release(CacheFile file) {
-        onWritten(file, file.bytes);
-        usedBytes -= file.bytes;
+    /** Stops managing a file, without deleting it. */
+    synchronized void forget(CacheFile file) {
+        Usage usage = usages.remove(file);
+        if (usage == null) return;
+        usage.tier.files.remove(usage);
+        usage.tier.bytes -= usage.bytes;
+        usedBytes -= usage.bytes;
+        unwrittenBytes -= usage.unwrittenBytes;
+        file.onRemoved();
     }
 
     /** Counts all space as used, because files of an unknown size are in the cache. */
-    synchronized void disable() {
-        usedBytes = bytesMax;
-    }
+    synchronized void disable() { usedBytes = bytesMax; }
 
     synchronized void removeData() {
-        new ArrayList<>(data).forEach(this::remove);
+        for (Usage each : select(List.of(probation, reused), Long.MAX_VALUE, null)) remove(each.file);
     }
 
-    long bytesMax() {
-        return bytesMax;
-    }
+    long bytesMax() { return bytesMax; }
 
     /** Returns the reserved bytes, which include those that are not written yet. */
-    synchronized long usedBytes() {
-        return usedBytes;
-    }
+    synchronized long usedBytes() { return usedBytes; }
 
-    synchronized long writtenBytes() {
-        return usedBytes - unwrittenBytes;
-    }
+    synchronized long writtenBytes() { return usedBytes - unwrittenBytes; }
 
-    synchronized long indexBytes() {
-        return indexBytes;
-    }
+    synchronized long indexBytes() { return indexes.bytes; }
 
-    synchronized long evictions() {
-        return evictions;
-    }
+    synchronized long evictions() { return evictions; }
 }

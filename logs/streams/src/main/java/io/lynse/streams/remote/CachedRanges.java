@@ -1,209 +1,143 @@
 package io.lynse.streams.remote;
 
-import io.lynse.query.source.ScanWait;
-import io.lynse.streams.remote.CacheSpace.CacheFile;
-import io.lynse.streams.segment.ByteRange;
-import io.lynse.streams.segment.CorruptSegmentException;
-import io.lynse.streams.segment.SegmentObject;
-
-import org.jspecify.annotations.Nullable;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.StandardOpenOption;
-import java.util.BitSet;
+import java.util.Objects;
+import java.nio.file.Path;
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.lynse.streams.segment.ByteRange;
+import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.HexFormat;
+import io.lynse.streams.commit.StreamDirectory;
+import org.jspecify.annotations.Nullable;
+import io.lynse.query.source.EscapeMarker;
 
 /**
- * The fetched ranges of one segment. They are appended to one data file of the cache, and their
- * positions are on the heap. The file can be evicted at any time, so a reader must be able to use
- * the store instead. Thread-safe.
+ * The ranges of one object on the disk, in an index file and a data file. Either can be evicted at
+ * any time. Thread-safe.
+ *
+ * <p>The index file is in the replica's own directory. It therefore survives a restart, and is
+ * deleted with the replica. A release that does not know the file deletes it as unreferenced, so it
+ * cannot outlive deleted events after a rollback. Every release deletes the data files at startup.
  */
 final class CachedRanges {
-    private static final int FILE_HEAP_BYTES = 512;
-    private static final int RANGE_HEAP_BYTES = 160;
-
-    /**
-     * @param written completes with false if the range was not fetched
-     */
-    private record StoredRange(
-            ByteRange range, CacheFile file, long position, CompletableFuture<Boolean> written) {}
+    /** Increase this if the format of {@link CacheFile} changes. */
+    private static final int VERSION = 1;
 
     private final SegmentCache cache;
-    private final CacheSpace space;
-    private final SegmentObject object;
+    private final StreamDirectory directory;
+    private final String key;
+    private final long rank;
 
-    // The monitor of the space guards these fields.
-    private final NavigableMap<Long, StoredRange> byOffset = new TreeMap<>();
-    private final BitSet consumedChunks = new BitSet(0);
-    private @Nullable CacheFile file;
-    private long fileBytes;
+    // Changes of these fields hold the monitor of the space.
+    private volatile @Nullable CacheFile index;
+    private volatile @Nullable CacheFile data;
     private boolean closed;
 
-    CachedRanges(SegmentCache cache, SegmentObject object) {
+    /** Adopts the index file of an earlier process, or deletes it if the cache has no room. */
+    CachedRanges(SegmentCache cache, StreamDirectory directory, String key, long rank) {
         this.cache = cache;
-        this.object = object;
-        space = cache.space;
-    }
-
-    /**
-     * Reads a range without verifying it. Waits if the range is being fetched.
-     *
-     * @return false if the range is not cached
-     */
-    boolean read(ByteRange wanted, byte[] into) {
-        StoredRange stored;
-        synchronized (space) {
-            stored = find(wanted);
-            if (stored == null) return false;
-            space.touch(stored.file);
-        }
-        if (!ScanWait.await(stored.written)) return false;
+        this.directory = directory;
+        this.key = key;
+        this.rank = rank;
+        directory.retain(indexFileName(key));
+        Path path = indexPath();
         try {
-            long position = stored.position + wanted.offset() - stored.range.offset();
-            stored.file.input.read(position, into, wanted.bytes());
-            return true;
-        } catch (IOException | CorruptSegmentException evictedOrUnreadable) {
-            space.remove(stored.file);
-            return false;
-        }
-    }
-
-    private @Nullable StoredRange find(ByteRange wanted) {
-        Map.Entry<Long, StoredRange> entry = byOffset.floorEntry(wanted.offset());
-        return entry != null && entry.getValue().range.contains(wanted) ? entry.getValue() : null;
-    }
-
-    /** Returns the requests that {@link #fetch} would send. */
-    List<ByteRange> plan(List<ByteRange> wanted, int gapBytesMax) {
-        synchronized (space) {
-            return RangeRequests.coalesce(
-                    wanted.stream().filter(range -> find(range) == null).toList(), gapBytesMax);
-        }
-    }
-
-    /**
-     * Starts to fetch the ranges that are neither cached nor being fetched, in parallel.
-     *
-     * @param abandoned is tested before each request, which is not sent if the result is true
-     * @return false if the cache has no room
-     */
-    boolean fetch(List<ByteRange> wanted, int gapBytesMax, BooleanSupplier abandoned) {
-        synchronized (space) {
-            // Failed requests leave holes, which must not fill the cache during an outage.
-            if (fileBytes > object.description().bytes()) clear();
-            List<ByteRange> requests = plan(wanted, gapBytesMax);
-            if (requests.isEmpty()) return true;
-            CacheFile target = reserve(requests);
-            if (target == null) return false;
-            for (ByteRange range : requests) {
-                var stored = new StoredRange(range, target, fileBytes, new CompletableFuture<>());
-                fileBytes += range.bytes();
-                byOffset.subMap(range.offset(), range.end()).clear(); // ranges in its gaps
-                byOffset.put(range.offset(), stored);
-                var _ =
-                        cache.start(() -> download(stored, abandoned))
-                                .whenComplete((done, failure) -> finish(stored, done, failure));
+            if (!Files.exists(path)) return;
+            long bytes = Files.size(path);
+            CacheFile found = newFile(path, bytes);
+            synchronized (cache.space) {
+                if (cache.space.growIndex(found, bytes, rank, /* exists= */ true)) index = found;
+                else Files.delete(path);
             }
-            return true;
-        }
-    }
-
-    private @Nullable CacheFile reserve(List<ByteRange> requests) {
-        if (closed) return null;
-        long bytes = requests.stream().mapToLong(ByteRange::bytes).sum();
-        long heapBytes = (long) RANGE_HEAP_BYTES * requests.size();
-        CacheFile existing = file;
-        if (existing != null) return space.grow(existing, bytes, heapBytes) ? existing : null;
-        var created = new CacheFile(cache.newPath(), this::onRemoval);
-        if (!space.grow(created, bytes, FILE_HEAP_BYTES + heapBytes)) return null;
-        try {
-            // Downloads only open the file, so they cannot create it again after its deletion.
-            cache.createDirectory();
-            Files.createFile(created.path);
         } catch (IOException failure) {
-            SegmentCache.logWriteFailure(created.path, failure);
-            space.remove(created);
-            return null;
-        }
-        file = created;
-        return created;
-    }
-
-    private void onRemoval() {
-        file = null;
-        fileBytes = 0;
-        byOffset.clear();
-        consumedChunks.clear();
-    }
-
-    private boolean download(StoredRange stored, BooleanSupplier abandoned) {
-        cache.rangeRequests.acquireUninterruptibly();
-        try (FileChannel out = FileChannel.open(stored.file.path, StandardOpenOption.WRITE)) {
-            if (abandoned.getAsBoolean() || Thread.currentThread().isInterrupted()) return false;
-            out.position(stored.position);
-            cache.downloads.copy(object, stored.range, piece -> SegmentDownloads.write(out, piece));
-            return true;
-        } catch (IOException | UncheckedIOException failure) {
-            if (!(failure instanceof NoSuchFileException))
-                SegmentCache.logWriteFailure(stored.file.path, failure);
-            space.remove(stored.file);
-            return false;
-        } finally {
-            cache.rangeRequests.release();
+            SegmentCache.logWriteFailure(path, failure);
         }
     }
 
-    private void finish(StoredRange stored, @Nullable Boolean done, @Nullable Throwable failure) {
-        boolean written = Boolean.TRUE.equals(done);
-        synchronized (space) {
-            space.onWritten(stored.file, stored.range.bytes());
-            if (!written) byOffset.remove(stored.range.offset(), stored);
-        }
-        if (failure != null) stored.written.completeExceptionally(failure);
-        else stored.written.complete(written);
+    static String indexFileName(String key) {
+        return HexFormat.of().toHexDigits(Hashing.xxh3_64().hashCharsToLong(key)) + ".ranges";
     }
 
-    /** Records that a query has read most bytes of a chunk. */
-    void onConsumed(int chunk) {
-        synchronized (space) {
-            consumedChunks.set(chunk);
-        }
+    private Path indexPath() { return directory.resolve(indexFileName(key)); }
+
+    private CacheFile newFile(Path path, long length) {
+        var identity = Hashing.xxh3_64().hashStream().putInt(VERSION).putString(key);
+        // The file can hold KnownEscapes.
+        for (EscapeMarker marker : EscapeMarker.values()) identity.putString(marker.text());
+        return new CacheFile(cache.space, path, identity.getAsLong(), length, this::onRemoval);
     }
 
-    /**
-     * Returns whether the two chunks on one side of this one were consumed. That reveals an export,
-     * each page of which is a short query of its own.
-     */
-    boolean continuesSequence(int chunk) {
-        synchronized (space) {
-            return (consumedChunks.get(chunk + 1) && consumedChunks.get(chunk + 2))
-                    || (chunk >= 2
-                            && consumedChunks.get(chunk - 1)
-                            && consumedChunks.get(chunk - 2));
-        }
+    private void onRemoval(CacheFile file) {
+        if (file.equals(index)) index = null;
+        if (file.equals(data)) data = null;
     }
 
-    /** Deletes the ranges. */
-    void clear() {
-        synchronized (space) {
-            if (file != null) space.remove(file);
-        }
+    boolean isIndexed(ByteRange wanted) {
+        CacheFile file = index;
+        return file != null && file.contains(wanted);
     }
 
-    /** Deletes the ranges, and prevents further fetches. */
+    /** Returns whether a range is cached, and records the hit. */
+    boolean touch(ByteRange wanted, Requester requester) {
+        if (isIndexed(wanted)) return true;
+        CacheFile file = data;
+        if (file == null || !file.contains(wanted)) return false;
+        cache.space.onHit(file, requester.id());
+        return true;
+    }
+
+    /** Reads a range without verifying it. Returns false if it is not cached. */
+    boolean read(ByteRange wanted, byte[] into) {
+        return read(index, wanted, into) || read(data, wanted, into);
+    }
+
+    private static boolean read(@Nullable CacheFile file, ByteRange wanted, byte[] into) {
+        return file != null && file.read(wanted, into);
+    }
+
+    boolean hasRoomForIndex(long bytes) { return cache.space.hasRoomForIndex(bytes, rank); }
+
+    /** Returns false if the ranges were not stored. */
+    boolean addToIndex(List<ByteRange> ranges, RangeBuffer source) {
+        CacheFile file;
+        synchronized (cache.space) {
+            file = Objects.requireNonNullElseGet(index, () -> newFile(indexPath(), 0));
+            if (closed || !cache.space.growIndex(file, CacheFile.recordBytes(ranges), rank, /* exists= */ false)) return false;
+            index = file;
+        }
+        return file.append(ranges, source);
+    }
+
+    /** Returns false if the ranges were not stored. */
+    boolean addToData(List<ByteRange> ranges, RangeBuffer source, Requester requester) {
+        CacheFile file;
+        synchronized (cache.space) {
+            file = Objects.requireNonNullElseGet(data, () -> newFile(cache.newPath(), 0));
+            if (closed || !cache.space.growData(file, CacheFile.recordBytes(ranges), requester.id())) return false;
+            data = file;
+        }
+        return file.append(ranges, source);
+    }
+
+    /** Deletes the files that have the range. */
+    void discard(ByteRange corrupt) {
+        discard(index, corrupt);
+        discard(data, corrupt);
+    }
+
+    private void discard(@Nullable CacheFile file, ByteRange corrupt) {
+        if (file != null && file.contains(corrupt)) cache.space.remove(file);
+    }
+
+    /** Deletes the files, and prevents new ones. The index file stays if the replica is closing. */
     void close() {
-        synchronized (space) {
+        synchronized (cache.space) {
+            if (closed) return;
             closed = true;
-            clear();
+            if (data != null) cache.space.remove(data);
+            if (index != null) cache.space.forget(index);
         }
+        directory.release(indexFileName(key));
     }
 }

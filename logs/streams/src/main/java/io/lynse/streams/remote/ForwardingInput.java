@@ -2,25 +2,22 @@ package io.lynse.streams.remote;
 
 import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.SegmentInput;
-import io.lynse.streams.segment.SegmentObject;
 
-import java.io.IOException;
-
-/** A remote segment whose bytes a function supplies. */
-record ForwardingInput(String name, SegmentObject object, RangeSource source)
-        implements SegmentInput {
-    /** Fills the start of an array with a range of the segment. */
+/** A remote object whose bytes a function supplies. */
+record ForwardingInput(RemoteObject object, RangeSource source) implements SegmentInput {
+    /** Fills the start of an array with a range of the object. */
     interface RangeSource {
-        void read(ByteRange range, byte[] into) throws IOException;
+        void read(ByteRange range, byte[] into);
     }
 
     @Override
-    public long length() {
-        return object.description().bytes();
-    }
+    public String name() { return object.location(); }
 
     @Override
-    public void read(long position, byte[] into, int length) throws IOException {
+    public long length() { return object.bytes; }
+
+    @Override
+    public void read(long position, byte[] into, int length) {
         source.read(new ByteRange(position, length), into);
     }
 

@@ -1,17 +1,16 @@
 package io.lynse.streams.remote;
 
-import io.lynse.streams.segment.SegmentObject;
 
-/** The cause of a failed read if the store works, but the segment is missing or corrupt. */
+/** The cause of a failed read whose object is missing or corrupt in the store. */
 final class LostSegmentException extends Exception {
+    private static final long serialVersionUID = 1;
+
     private final String key;
 
-    LostSegmentException(SegmentObject object, Exception cause) {
+    LostSegmentException(String key, Exception cause) {
         super(cause);
-        key = object.key();
+        this.key = key;
     }
 
-    boolean concerns(SegmentObject object) {
-        return key.equals(object.key());
-    }
+    boolean concerns(String objectKey) { return key.equals(objectKey); }
 }

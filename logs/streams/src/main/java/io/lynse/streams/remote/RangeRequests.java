@@ -6,12 +6,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Combines ranges into requests, and compares their cost with that of a download. */
+/** Combines ranges into requests. */
 final class RangeRequests {
-    /** The cost of one of several parallel requests, as bytes of a download. */
-    static final int REQUEST_BYTES = 64 << 10;
-
-    private static final int COALESCED_BYTES_MAX = 8 << 20;
+    /** Longer requests would leave fewer in flight within the same budget of bytes. */
+static final int COALESCED_BYTES_MAX = 1 << 20;
 
     private RangeRequests() {}
 
@@ -34,15 +32,5 @@ final class RangeRequests {
         return requests;
     }
 
-    static long cost(List<ByteRange> requests) {
-        return requests.stream().mapToLong(each -> (long) REQUEST_BYTES + each.bytes()).sum();
-    }
-
-    /**
-     * Returns whether requests of this cost are better than a download of the segment. They must
-     * cost less than half as much, because a download also serves every later query.
-     */
-    static boolean beatDownload(long cost, long segmentBytes) {
-        return cost < segmentBytes / 2;
-    }
+    
 }

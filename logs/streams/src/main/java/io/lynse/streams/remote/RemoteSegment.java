@@ -1,191 +1,191 @@
 package io.lynse.streams.remote;
 
+import io.lynse.query.source.SegmentKey;
 import io.lynse.query.source.Pending;
-import io.lynse.error.LynseException;
-import io.lynse.query.source.ChunkTree;
-import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.ScanWait;
-import io.lynse.query.source.SegmentSummary;
-import io.lynse.query.source.SummarizedSegment;
-import io.lynse.streams.commit.StreamDirectory;
-import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.segment.ByteRange;
-import io.lynse.streams.segment.CachedIndex;
-import io.lynse.streams.segment.CorruptSegmentException;
-import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.error.LynseException;
 import io.lynse.streams.segment.SegmentObject;
-
-import org.jspecify.annotations.Nullable;
-
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import io.lynse.streams.segment.SegmentInput;
+import io.lynse.query.source.EventChunk;
+import java.util.Iterator;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.segment.SegmentIndex;
+import java.util.List;
+import io.lynse.streams.segment.CorruptSegmentException;
+import java.nio.file.Path;
+import java.io.IOException;
+import io.lynse.streams.commit.StreamDirectory;
+import java.util.ArrayDeque;
+import io.lynse.streams.segment.CachedIndex;
+import org.jspecify.annotations.Nullable;
+import io.lynse.streams.segment.HeapSegmentInput;
 import java.util.stream.Collectors;
 
-/**
- * A segment of a remote block, and its files in the cache. Its chunk index is read on demand, and
- * can be evicted. Thread-safe.
- */
-public final class RemoteSegment implements SummarizedSegment {
-    final SegmentCache cache;
-    final LocalIndex localIndex;
-    final CachedRanges ranges;
-    final SegmentCopy copy;
+/** A segment of a remote block. Its chunk index is read on demand, and can be evicted. Thread-safe. */
+public final class RemoteSegment {
+    private static final int PARALLEL_PROBES = 16;
+
+    /** A segment up to this size is not worth an index file. */
+    private static final int SMALL_BYTES_MAX = 128 << 10;
+
+    /** The position of the segment's tail in its block's summary. */
+    private record IndexCopy(RemoteObject summary, ByteRange section, long offset) {}
+
+    final RemoteObject remote;
+    final SegmentKey key;
     private final SegmentObject object;
     private final CachedIndex<SegmentIndex> index = new CachedIndex<>(_ -> {});
-    private @Nullable CompletableFuture<SegmentIndex> runningRead;
+    private volatile @Nullable IndexCopy indexCopy;
 
     /**
      * Sends no request.
      *
-     * @param directory holds the segment's local index
+     * @param directory holds the segment's index file
      * @param arrivalMillis the arrival time of the block's newest event
      */
-    public RemoteSegment(
-            SegmentCache cache,
-            StreamDirectory directory,
-            SegmentObject object,
-            long arrivalMillis) {
-        this.cache = cache;
+    public RemoteSegment(SegmentCache cache, StreamDirectory directory, SegmentObject object, long arrivalMillis) {
         this.object = object;
-        localIndex = new LocalIndex(cache, directory, object, arrivalMillis);
-        ranges = new CachedRanges(cache, object);
-        copy = new SegmentCopy(cache, object);
+        remote = new RemoteObject(cache, directory, object.key(), object.description().bytes(), arrivalMillis);
+        key = new SegmentKey(object.description().chunks());
     }
 
-    /** Returns the names of the local indexes that the remote segments of a commit can have. */
+    /** Returns the names of the index files that the remote objects of a commit can have. */
     public static Set<String> indexFileNames(StreamManifest manifest) {
         return manifest.streams().stream()
                 .flatMap(stream -> stream.blocks().stream())
                 .flatMap(block -> block.objects().stream())
-                .map(IndexFile::nameOf)
+                .map(object -> RemoteObject.cacheFileName(object.key()))
                 .collect(Collectors.toSet());
     }
 
-    public SegmentObject object() {
-        return object;
+    /** Returns the position of a remote chunk in its segment. */
+    public static int numberOf(EventChunk chunk) { return SegmentIndex.numberOf(chunk); }
+
+    public SegmentObject object() { return object; }
+
+    /**
+     * Reads the chunk index from the block's summary, so that one request serves all its segments.
+     *
+     * @param offset the position in the summary of this segment's {@link SegmentIndex#tailBytes}
+     */
+    public void useIndexCopy(RemoteObject summary, ByteRange section, long offset) {
+        indexCopy = new IndexCopy(summary, section, offset);
+    }
+
+    RangeKind indexKind() { return remote.bytes > SMALL_BYTES_MAX ? RangeKind.INDEX : RangeKind.DATA; }
+
+    /** Assumes that the filters have their typical size. */
+    boolean hasRoomForFilters() {
+        return indexKind() == RangeKind.INDEX && remote.cached.hasRoomForIndex(remote.bytes / 8);
     }
 
     /**
-     * Starts to copy the local index from the file that was uploaded.
+     * Starts to copy the ranges that lookups need from the uploaded file into the cache.
      *
      * @param onDone runs when the file is no longer needed
      */
     public void keepIndex(Path file, Runnable onDone) {
-        localIndex.keep(file, onDone);
+        if (hasRoomForFilters()) {
+            var _ = remote.cache.startIndexing(() -> IndexPreload.run(this, file)).whenComplete((_, _) -> onDone.run());
+        } else {
+            onDone.run();
+        }
     }
 
-    /** Starts to read the chunk index for one query, unless the index is cached. */
-    public Pending<List<EventChunk>> startListing(ScanPattern pattern) {
-        Future<SegmentIndex> read = index();
-        return () -> chunks(ScanWait.await(read, this::index), pattern);
+    /** Starts to read the chunk index for one request, unless the index is cached. */
+    public Pending<List<EventChunk>> startListing() {
+        SegmentIndex cached = index.get();
+        if (cached != null) return () -> chunks(cached);
+        IndexCopy copy = indexCopy;
+        return (copy == null || remote.cached.isIndexed(tail()) ? startTail() : startCopy(copy))
+                .map(loaded -> chunks(index.putIfAbsent(loaded, CachedIndex.CHUNK_BYTES * loaded.chunkCount())));
+    }
+
+    private List<EventChunk> chunks(SegmentIndex loaded) { return loaded.chunks(new SegmentReader(this, loaded)); }
+
+    ByteRange tail() {
+        int bytes = SegmentIndex.tailBytes(object.description());
+        return new ByteRange(remote.bytes - bytes, bytes);
+    }
+
+    private Pending<SegmentIndex> startTail() {
+        return remote.start(List.of(tail()), indexKind(), input -> readIndex(input, tail().offset()));
+    }
+
+    private Pending<SegmentIndex> startCopy(IndexCopy copy) {
+        Pending<SegmentIndex> started = copy.summary.start(List.of(copy.section), input -> readIndex(input, copy.offset));
+        return Pending.of(() -> {
+            try {
+                return started.await();
+            } catch (LynseException failure) {
+                if (!copy.summary.isReportedLostBy(failure)) throw failure;
+            }
+            indexCopy = null;
+            try (Pending<SegmentIndex> original = startTail()) {
+                return original.await();
+            }
+        }, started::close);
+    }
+
+    private SegmentIndex readIndex(SegmentInput input, long offset) {
+        var tail = new byte[tail().bytes()];
+        try {
+            input.read(offset, tail, tail.length);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return decodeIndex(input.name(), tail);
+    }
+
+    private SegmentIndex decodeIndex(String source, byte[] tail) {
+        return SegmentIndex.read(new HeapSegmentInput(source, remote.bytes, tail().offset(), tail), object.description());
     }
 
     /** Returns the segments whose chunk index is missing or corrupt in the store. */
     public static Set<RemoteSegment> findLost(List<RemoteSegment> segments) {
         var lost = new HashSet<RemoteSegment>();
-        var probes = new ArrayList<Future<Boolean>>();
-        for (int next = 0; next < segments.size(); next++) {
-            while (probes.size() < Math.min(segments.size(), next + 16))
-                probes.add(segments.get(probes.size()).startProbe());
-            RemoteSegment segment = segments.get(next);
-            if (ScanWait.await(probes.get(next), segment::startProbe)) lost.add(segment);
+        var probes = new ArrayDeque<Pending<Boolean>>();
+        Iterator<RemoteSegment> unstarted = segments.iterator();
+        for (RemoteSegment segment : segments) {
+            while (probes.size() < PARALLEL_PROBES && unstarted.hasNext())
+                probes.add(segment.remote.cache.startRead(unstarted.next()::isLost));
+            if (probes.remove().await()) lost.add(segment);
         }
         return lost;
     }
 
-    private Future<Boolean> startProbe() {
-        return cache.start(this::isLost);
-    }
-
     private boolean isLost() {
         try {
-            var _ = fetchIndex();
+            RangeBuffer tail = remote.cache.downloads.read(object.key(), tail(), Requester.current().control());
+            var _ = decodeIndex(location(), tail.bytes());
             return false;
+        } catch (CorruptSegmentException corruption) {
+            return true;
         } catch (LynseException failure) {
             if (isReportedLostBy(failure)) return true;
             throw failure;
         }
     }
 
-    /**
-     * Returns whether a read has failed because this segment is missing or corrupt in the store.
-     */
-    public boolean isReportedLostBy(LynseException failure) {
-        return failure.getCause() instanceof LostSegmentException lost && lost.concerns(object);
-    }
+    /** See {@link RemoteObject#isReportedLostBy}. */
+    public boolean isReportedLostBy(LynseException failure) { return remote.isReportedLostBy(failure); }
 
     /** Returns the full location of the object, for messages. */
-    public String location() {
-        return cache.downloads.locate(object);
-    }
-
-    private List<EventChunk> chunks(SegmentIndex loaded, ScanPattern pattern) {
-        return loaded.chunks(new SegmentReader(this, loaded, pattern));
-    }
-
-    @Override
-    public int chunkCount() {
-        return object.description().chunks();
-    }
-
-    @Override
-    public Future<Optional<SegmentSummary>> summary() {
-        return cache.summaries.get(
-                object, () -> chunks(ScanWait.await(index()), new ScanPattern()));
-    }
-
-    private synchronized CompletableFuture<SegmentIndex> index() {
-        SegmentIndex cached = index.get();
-        if (cached != null) return CompletableFuture.completedFuture(cached);
-        if (runningRead == null || runningRead.isDone()) runningRead = cache.start(this::readIndex);
-        return runningRead;
-    }
-
-    private SegmentIndex readIndex() {
-        SegmentIndex local = localIndex.readSegmentIndex();
-        SegmentIndex loaded =
-                index.putIfAbsent(
-                        local != null ? local : fetchIndex(),
-                        CachedIndex.CHUNK_BYTES * chunkCount());
-        synchronized (this) {
-            runningRead = null; // its result would keep an evicted index on the heap
-        }
-        return loaded;
-    }
-
-    private SegmentIndex fetchIndex() {
-        int bytes = SegmentIndex.tailBytes(object.description());
-        var tail = new ByteRange(object.description().bytes() - bytes, bytes);
-        try {
-            return SegmentIndex.read(cache.downloads.read(object, tail), object.description());
-        } catch (CorruptSegmentException corruption) {
-            throw cache.downloads.corrupt(object, corruption);
-        }
-    }
+    public String location() { return remote.location(); }
 
     /**
      * Downloads the segment to a file outside the cache, and verifies it.
      *
      * @throws LynseException Unavailable if the store fails
      */
-    public void copyTo(Path file) {
-        cache.downloads.copy(object, file);
-    }
+    public void copyTo(Path file) { remote.cache.downloads.copy(object, file); }
 
-    /**
-     * Removes the segment from the cache. A query that started earlier reads from the store, so it
-     * leaves no deleted events on the disk. The object stays in the store.
-     */
+    /** See {@link RemoteObject#close}. The object stays in the store. */
     public void onExpired() {
         index.evict();
-        copy.close();
-        ranges.close();
-        localIndex.close();
+        remote.close();
     }
 }

@@ -1,5 +1,10 @@
 package io.lynse.streams.remote;
 
+import io.lynse.query.source.ScanWait;
+import io.lynse.query.source.Pending;
+import io.lynse.memory.MemoryPool;
+import java.util.concurrent.Future;
+import io.lynse.memory.MemoryUse;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryPlan;
@@ -28,9 +33,7 @@ import java.util.function.Supplier;
 /**
  * The disk cache of remote segments, which all replicas of a process share. Thread-safe.
  *
- * <p>For each segment, it can hold a {@link LocalIndex}, the {@link CachedRanges} that queries have
- * fetched, and a whole {@link SegmentCopy}. A {@link SegmentReader} chooses among them. {@link
- * CacheSpace} keeps the files within the limit.
+ * <p>It holds the {@link CachedRanges} of each {@link RemoteObject}. The {@link FetchQueue} sends the requests, and {@link CacheSpace} keeps the files within the limit.
  *
  * <p>The cache also yields to the {@link DiskBudget}: it does not grow into the soft watermark, and
  * it shrinks when other files need the space. A reader never waits for space.
@@ -45,10 +48,11 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     /**
      * The state of the cache, and totals since the process started.
      *
-     * @param bytes includes the indexes and running downloads
-     * @param hits chunk reads that found their segment cached or being downloaded
-     * @param misses chunk reads that started a download of their segment
-     * @param bypasses chunk reads that were served from the store without the cache
+     * @param bytes includes the index files
+     * @param filterFetches how often a lookup has fetched filters of a segment
+     * @param hits ranges that were cached or being fetched
+     * @param misses ranges that had to be fetched
+     * @param bypasses responses that the cache did not store
      * @param requests requests for a segment or a range, without retries
      * @param failures failed reads from the store
      */
@@ -56,7 +60,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
             long bytes,
             long bytesMax,
             long indexBytes,
-            long indexRebuilds,
+            long filterFetches,
             long hits,
             long misses,
             long bypasses,
@@ -67,15 +71,12 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
 
     final SegmentDownloads downloads;
     final CacheSpace space;
-    final SummaryCache summaries = new SummaryCache(this::execute);
-
-    /** Bounds the requests for cached ranges, and their buffers, in the whole process. */
-    final Semaphore rangeRequests = new Semaphore(PARALLEL_RANGES, true);
+    final FetchQueue fetches;
 
     final LongAdder hits = new LongAdder();
     final LongAdder misses = new LongAdder();
     final LongAdder bypasses = new LongAdder();
-    final LongAdder indexRebuilds = new LongAdder();
+    final LongAdder filterFetches = new LongAdder();
 
     private final Path directory;
     private final AtomicLong lastFileNumber = new AtomicLong();
@@ -104,7 +105,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
             throw new IllegalArgumentException("the cache size must not be negative: " + bytesMax);
         downloads = new SegmentDownloads(store);
         space = new CacheSpace(store == null ? 0 : bytesMax, diskHeadroom);
-        this.directory = directory;
+        fetches = new FetchQueue(threads, PARALLEL_RANGES, MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD)); this.directory = directory;
         cleaned = store == null;
     }
 
@@ -137,9 +138,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         return directory.resolve(lastFileNumber.incrementAndGet() + SUFFIX);
     }
 
-    void createDirectory() throws IOException {
-        Files.createDirectories(directory);
-    }
+    
 
     static void logWriteFailure(Path file, Exception failure) {
         log.atWarn()
@@ -148,10 +147,18 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
                 .log("failed to write to the segment cache; reading from the store");
     }
 
-    /** Starts a task that mostly waits for the store. */
-    <T> CompletableFuture<T> start(Supplier<T> io) {
-        try {
-            return CompletableFuture.supplyAsync(io, threads);
+    /**
+ * Starts dependent reads of the current query on a virtual thread, so they must compute little. The
+ * wait repeats them after a transient failure.
+ */
+public <T> Pending<T> startRead(Supplier<T> io) {
+    Future<T> first = start(io);
+    return () -> ScanWait.await(first, () -> start(io));
+}
+
+private <T> CompletableFuture<T> start(Supplier<T> io) {
+Requester requester = Requester.current();
+try { return CompletableFuture.supplyAsync(() -> requester.call(io), threads);
         } catch (RejectedExecutionException closed) {
             return CompletableFuture.failedFuture(unavailable("the node is stopping", closed));
         }
@@ -166,13 +173,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         }
     }
 
-    private void execute(Runnable task) {
-        try {
-            threads.execute(task);
-        } catch (RejectedExecutionException closed) {
-            throw unavailable("the node is stopping", closed);
-        }
-    }
+    
 
     static LynseException unavailable(String reason, Exception cause) {
         return new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER), cause);
@@ -193,7 +194,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
                 space.usedBytes(),
                 space.bytesMax(),
                 space.indexBytes(),
-                indexRebuilds.sum(),
+                filterFetches.sum(),
                 hits.sum(),
                 misses.sum(),
                 bypasses.sum(),

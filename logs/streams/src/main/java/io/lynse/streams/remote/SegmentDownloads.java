@@ -1,5 +1,7 @@
 package io.lynse.streams.remote;
 
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.StoreReads;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -49,34 +51,27 @@ final class SegmentDownloads {
     }
 
     /** Reads a range. The caller verifies the checksums of the frames in it. */
-    HeapSegmentInput read(SegmentObject object, ByteRange range) {
-        var bytes = ByteBuffer.allocate(range.bytes());
-        copy(object, range, bytes::put);
-        return new HeapSegmentInput(
-                locate(object), object.description().bytes(), range.offset(), bytes.array());
-    }
-
-    /** Passes a range to the consumer in pieces. The caller verifies the checksums. */
-    void copy(SegmentObject object, ByteRange range, Consumer<ByteBuffer> out) {
-        limit.run(() -> copyRange(object, range, out));
-    }
-
-    private void copyRange(SegmentObject object, ByteRange range, Consumer<ByteBuffer> out) {
-        try (InputStream in =
-                countRequest(object).get(object.key(), range.offset(), range.bytes())) {
-            transfer(object, in, range.bytes(), out);
+    RangeBuffer read(String key, ByteRange range, QueryControl control) {
+    var bytes = ByteBuffer.allocate(range.bytes());
+    limit.run(() -> {
+        try (InputStream in = countRequest(key).get(key, range.offset(), range.bytes())) {
+            transfer(key, in, range.bytes(), bytes::put);
         } catch (IOException | ObjectStoreException failure) {
-            throw failed(object, failure);
+            throw failed(key, failure);
+        } finally {
+            control.addStoreReads(new StoreReads(1, bytes.position()));
         }
-    }
+    });
+    return new RangeBuffer(range, bytes.array());
+}
 
     private void transfer(
-            SegmentObject object, InputStream in, long bytes, Consumer<ByteBuffer> out)
+            String key, InputStream in, long bytes, Consumer<ByteBuffer> out)
             throws IOException {
         var buffer = new byte[(int) Math.min(bytes, BUFFER_BYTES)];
         for (long remaining = bytes; remaining > 0; ) {
             int count = in.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length));
-            if (count == 0) throw corrupt(object, "it is truncated");
+            if (count == 0) throw corrupt(key, "it is truncated");
             downloadedBytes.add(count);
             out.accept(ByteBuffer.wrap(buffer, 0, count));
             remaining -= count;
@@ -98,38 +93,41 @@ final class SegmentDownloads {
 
     private void copy(SegmentObject object, FileChannel out) {
         var crc = new CRC32();
-        try (InputStream in = countRequest(object).get(object.key(), 0)) {
-            transfer(
-                    object,
+        try (InputStream in = countRequest(object.key()).get(object.key(), 0)) {
+            transfer(object.key(),
                     in,
                     object.description().bytes(),
                     piece -> {
                         crc.update(piece.duplicate());
                         write(out, piece);
                     });
-            if (in.read() >= 0) throw corrupt(object, "it is longer than recorded");
+            if (in.read() >= 0) throw corrupt(object.key(), "it is longer than recorded");
         } catch (IOException | ObjectStoreException failure) {
-            throw failed(object, failure);
+            throw failed(object.key(), failure);
         }
         if ((int) crc.getValue() != object.description().crc32())
-            throw corrupt(object, "checksum mismatch");
+            throw corrupt(object.key(), "checksum mismatch");
     }
 
     /** The exception is unchecked to distinguish a failure of the disk from one of the store. */
     static void write(FileChannel out, ByteBuffer bytes) {
         try {
-            while (bytes.hasRemaining()) out.write(bytes);
+            // The JDK caches a direct buffer per thread that is as large as its largest write.
+while (bytes.hasRemaining()) {
+    int written = out.write(bytes.slice(bytes.position(), Math.min(bytes.remaining(), BUFFER_BYTES)));
+    bytes.position(bytes.position() + written);
+}
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
     /** Returns the store for one request. */
-    private ObjectStore countRequest(SegmentObject object) {
+    private ObjectStore countRequest(String key) {
         if (store == null) {
             throw unavailable(
                     "the log segment "
-                            + object.key()
+                            + key
                             + " is in an object store, but this node has none. Configure the"
                             + " store that the segment was uploaded to, and restart the node",
                     null);
@@ -138,12 +136,12 @@ final class SegmentDownloads {
         return store;
     }
 
-    String locate(SegmentObject object) {
-        return store == null ? object.key() : store.locate(object.key());
+    String locate(String key) {
+        return store == null ? key : store.locate(key);
     }
 
-    private LynseException failed(SegmentObject object, Exception cause) {
-        String segment = "the log segment " + locate(object);
+    private LynseException failed(String key, Exception cause) {
+        String segment = "the log segment " + locate(key);
         if (!(cause instanceof ObjectStoreException failure)) {
             return unavailable(
                     "failed to download "
@@ -160,16 +158,16 @@ final class SegmentDownloads {
                     case MISCONFIGURED, UNAVAILABLE ->
                             "failed to download " + segment + ": " + failure.getMessage();
                 },
-                failure.isLostObject() ? new LostSegmentException(object, cause) : cause);
+                failure.isLostObject() ? new LostSegmentException(key, cause) : cause);
     }
 
-    private LynseException corrupt(SegmentObject object, String reason) {
-        return corrupt(object, new CorruptSegmentException(locate(object), reason));
+    private LynseException corrupt(String key, String reason) {
+        return corrupt(key, new CorruptSegmentException(locate(key), reason));
     }
 
-    LynseException corrupt(SegmentObject object, CorruptSegmentException corruption) {
+    LynseException corrupt(String key, CorruptSegmentException corruption) {
         return unavailable(
-                corruption.getMessage() + RESTORE, new LostSegmentException(object, corruption));
+                corruption.getMessage() + RESTORE, new LostSegmentException(key, corruption));
     }
 
     private LynseException unavailable(String reason, @Nullable Exception cause) {

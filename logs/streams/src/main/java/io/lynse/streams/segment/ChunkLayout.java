@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import java.util.Set;
 import io.lynse.model.Checksums;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteCursor;
@@ -18,7 +19,7 @@ import java.util.List;
  */
 public record ChunkLayout(List<ChunkPart> parts) {
     /** A column with no more text than this has no Bloom filter, so a lookup reads its values. */
-    private static final int INDEXED_VALUES_BYTES_MAX = 4096;
+    public static final int INDEXED_VALUES_BYTES_MAX = 4096;
 
     /** A smaller frame, such as the rows of a rare field, is not worth a request. */
     private static final int INDEXED_FRAME_BYTES_MAX = 256;
@@ -33,16 +34,11 @@ public record ChunkLayout(List<ChunkPart> parts) {
     /**
      * One frame of a column, or all pages of one filter.
      *
-     * @param column null for a filter
-     * @param indexed whether the local index of a remote segment has a copy
+     * @param column null for a word filter
+     * @param indexed whether a lookup fetches the part with the filters
      */
     public record ChunkPart(ByteRange range, @Nullable ColumnName column, boolean indexed) {
-        /** Reads the part into the start of an array, and verifies its checksums. */
-        public byte[] read(SegmentInput input) {
-            return column == null
-                    ? readChecksummed(input, range, ChunkDirectory.BLOOM_PAGE_BYTES)
-                    : readFrame(input, range);
-        }
+        
     }
 
     static ChunkLayout of(ChunkDirectory directory) {
@@ -54,7 +50,7 @@ public record ChunkLayout(List<ChunkPart> parts) {
         for (ColumnInfo field : directory.fields())
             addColumn(new ColumnName(true, field.name()), field, parts);
         for (WordIndex.WordFilter filter : directory.words().filters().values())
-            addFilter(filter.offset(), filter.pages(), parts);
+            addFilter(null, filter.offset(), filter.pages(), parts);
         return new ChunkLayout(parts);
     }
 
@@ -70,57 +66,29 @@ public record ChunkLayout(List<ChunkPart> parts) {
                         column.valuesBytes() <= INDEXED_VALUES_BYTES_MAX));
         if (column.rowsBytes() > 0)
             parts.add(frame(new ByteRange(column.rowsOffset(), column.rowsBytes()), name));
-        addFilter(column.bloomOffset(), column.bloomPages(), parts);
+        addFilter(name, column.bloomOffset(), column.bloomPages(), parts);
     }
 
-    private static void addFilter(long offset, int pages, List<ChunkPart> parts) {
+    private static void addFilter(@Nullable ColumnName column, long offset, int pages, List<ChunkPart> parts) {
         if (pages == 0) return;
         var range = new ByteRange(offset, pages * ChunkDirectory.BLOOM_PAGE_BYTES);
-        parts.add(new ChunkPart(range, null, true));
+        parts.add(new ChunkPart(range, column, true));
     }
 
-    /** Returns the position in {@link #parts} of the part with the range, or -1. */
-    public int indexOf(ByteRange range) {
-        int low = 0;
-        int high = parts.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (parts.get(middle).range.offset() <= range.offset()) low = middle;
-            else high = middle - 1;
-        }
-        return parts.get(low).range.contains(range) ? low : -1;
-    }
+    /** Returns the parts with which a lookup rules out the chunk, apart from the directory. */
+public List<ByteRange> indexedRanges() {
+    return parts.stream().filter(ChunkPart::indexed).map(ChunkPart::range).toList();
+}
 
-    /** Returns whether the field has so few values that its column has no Bloom filter. */
-    public boolean isUnfiltered(String field) {
-        var name = new ColumnName(true, field);
-        for (int i = parts.size() - 1; i >= 0; i--) {
-            if (name.equals(parts.get(i).column))
-                return i == parts.size() - 1 || parts.get(i + 1).column != null;
-        }
-        return false;
+/** Returns the times, and the frames and Bloom filters of some fields. */
+public List<ByteRange> rangesOf(Set<String> fields) {
+    var ranges = new ArrayList<ByteRange>();
+    for (ChunkPart part : parts) {
+        ColumnName column = part.column;
+        if (column != null && (column.isField ? fields.contains(column.name) : column.equals(TIMES))) ranges.add(part.range);
     }
-
-    /** Reads a frame without decoding it, and verifies its checksum. */
-    public static byte[] readFrame(SegmentInput input, ByteRange range) {
-        return readChecksummed(input, range, range.bytes());
-    }
-
-    private static byte[] readChecksummed(SegmentInput input, ByteRange range, int unitBytes) {
-        var bytes = new byte[range.bytes()];
-        try {
-            input.read(range.offset(), bytes, bytes.length);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        for (int start = 0; start < bytes.length; start += unitBytes) {
-            if (!endsWithChecksum(bytes, start, unitBytes)) {
-                throw new CorruptSegmentException(
-                        input.name(), "checksum mismatch at offset " + (range.offset() + start));
-            }
-        }
-        return bytes;
-    }
+    return ranges;
+}
 
     /** Returns whether the bytes are an intact frame, or an intact page of a filter. */
     public static boolean endsWithChecksum(byte[] bytes, int start, int length) {

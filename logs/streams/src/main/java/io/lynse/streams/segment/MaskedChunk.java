@@ -1,5 +1,7 @@
 package io.lynse.streams.segment;
 
+import io.lynse.query.source.RemoteChunks;
+import org.jspecify.annotations.Nullable;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
@@ -25,7 +27,25 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
      * Returns the chunks without the deleted events. A chunk that has no other events is omitted.
      */
     public static List<EventChunk> mask(List<EventChunk> chunks, List<DeletedEvents> deleted) {
-        if (deleted.isEmpty()) return chunks;
+        if (deleted.isEmpty() || chunks.isEmpty()) return chunks;
+RemoteChunks remote = chunks.getFirst().remote();
+if (remote == null) return maskEach(chunks, deleted);
+List<EventChunk> uncounted = chunks.stream().filter(chunk -> needsSequences(chunk, deleted)).toList();
+try (var _ = remote.prefetch(uncounted, new RemoteChunks.Part.Whole())) {
+    return maskEach(chunks, deleted);
+}
+}
+
+/** Returns whether counting the chunk's deleted events will probably read it. */
+private static boolean needsSequences(EventChunk chunk, List<DeletedEvents> deleted) {
+    long span = chunk.lastSequence() - chunk.firstSequence() + 1;
+    long inRange = DeletedEvents.count(deleted, chunk.firstSequence(), chunk.lastSequence());
+    SegmentKey segment = chunk.segmentKey();
+    return inRange > 0 && inRange < span && chunk.size() < span && segment != null
+        && ChunkCache.find(DeletedCount.class, new CountKey(segment, chunk.firstSequence(), inRange)) == null;
+}
+
+private static List<EventChunk> maskEach(List<EventChunk> chunks, List<DeletedEvents> deleted) {
         var masked = new ArrayList<EventChunk>();
         for (EventChunk chunk : chunks) {
             long count = countDeleted(chunk, deleted);
@@ -62,7 +82,7 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
     }
 
     private static long[] sequences(EventChunk chunk) {
-        try (ChunkReader reader = chunk.openPartly()) {
+        try (ChunkReader reader = chunk.open()) {
             return IntStream.range(0, chunk.size()).mapToLong(reader::sequence).toArray();
         }
     }
@@ -87,7 +107,9 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
         return stored.lastSequence();
     }
 
-    @Override
+    @Override public @Nullable RemoteChunks remote() { return stored.remote(); }
+
+@Override
     public ChunkReader open() {
         var runs = new Runs();
         ChunkEvents.forEach(this, runs);

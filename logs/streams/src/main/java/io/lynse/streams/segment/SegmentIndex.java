@@ -1,12 +1,12 @@
 package io.lynse.streams.segment;
 
+import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
-import io.lynse.query.source.SummarizedSegment;
 import io.lynse.streams.segment.codec.ByteSink;
 
 import org.jspecify.annotations.Nullable;
@@ -20,47 +20,27 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The chunk index of a segment whose bytes are located again for each chunk. Thread-safe. */
+/** The chunk index of a remote segment. Thread-safe. */
 public final class SegmentIndex {
     // Upper bounds of an encoded ChunkEntry, and of the index frame's other bytes and the footer.
     private static final long ENTRY_BYTES_MAX = 83;
     private static final long OVERHEAD_BYTES_MAX = 32;
 
-    /** A shorter text is probably a common word, which the filters do not rule out. */
-    private static final int ID_BYTES_MIN = 16;
+    /** Supplies the bytes of one segment to one request. */
+public interface ChunkSource extends RemoteChunks {
+    /** Returns an input for one thread that reads the frames of one chunk. */
+    SegmentInput open(int chunk);
 
-    /** The bytes of at least one chunk, at their offsets in the segment. */
-    public interface ChunkBytes {
-        SegmentInput input();
+    SegmentInput openLabels();
 
-        /** Returns the exception that fails the query. */
-        RuntimeException onCorruption(CorruptSegmentException corruption);
+    /** Reports that a reader has added to the chunk's {@link SegmentIndex#escapes}. */
+    void onEscapesFound(int chunk);
 
-        /** Is called once, when the reader of the chunk is closed. */
-        void release();
-    }
+    SegmentKey key();
 
-    /** Locates the bytes of the chunks of one segment. It may block. */
-    public interface ChunkLocator {
-        ChunkBytes locate(int chunk);
-
-        /** Locates a chunk of which only a few frames will be read. */
-        ChunkBytes locatePartly(int chunk);
-
-        /**
-         * Locates a chunk to probe its filters. Returns null if opening it costs no more.
-         *
-         * @param isSelective tests whether the probe is likely to rule out most such chunks
-         */
-        @Nullable ChunkBytes locateFilter(int chunk, Predicate<ChunkLayout> isSelective);
-
-        /** Locates the segment's label table. */
-        ChunkBytes locateLabels();
-
-        void onSkipped(int chunk);
-
-        SummarizedSegment segment();
-    }
+    /** Returns the exception that fails the query. */
+    RuntimeException onCorruption(CorruptSegmentException corruption);
+}
 
     private final SegmentDescription description;
     private final List<ChunkEntry> entries;
@@ -68,7 +48,7 @@ public final class SegmentIndex {
     private final long firstCacheKey;
     private final ByteRange labels;
     private final EscapeMarker.Cache labelEscapes = new EscapeMarker.Cache();
-    private final SegmentKey key;
+    
     private final List<EscapeMarker.Cache> escapes;
 
     private SegmentIndex(SegmentDescription description, List<ChunkEntry> entries) {
@@ -82,7 +62,7 @@ public final class SegmentIndex {
         }
         labels = SegmentFormat.labelTable(entries, description.bytes());
         firstCacheKey = DirectoryCache.newKeys(entries.size());
-        key = new SegmentKey(entries.size());
+        
         escapes = entries.stream().map(_ -> new EscapeMarker.Cache()).toList();
     }
 
@@ -145,21 +125,15 @@ public final class SegmentIndex {
                 DirectoryCache.get(stored(chunk, input, _ -> {}), new FrameReader(input)));
     }
 
-    /** Returns the markers that a chunk has. This can read all its columns. */
-    public Set<EscapeMarker> findEscapes(int chunk, SegmentInput input) {
-        var found = EnumSet.noneOf(EscapeMarker.class);
-        try (ChunkReader reader = stored(chunk, input, _ -> {}).open()) {
-            for (EscapeMarker marker : EscapeMarker.values())
-                if (reader.has(marker)) found.add(marker);
-        }
-        return found;
-    }
+    public EscapeMarker.Cache escapes(int chunk) { return escapes.get(chunk); }
 
-    /** Records a result of {@link #findEscapes}, so that no query searches for the markers. */
-    public void setEscapes(int chunk, Set<EscapeMarker> found) {
-        for (EscapeMarker marker : EscapeMarker.values())
-            escapes.get(chunk).has(marker, found::contains);
-    }
+/** Returns a chunk that reads from the input. */
+public EventChunk chunk(int chunk, SegmentInput input) { return stored(chunk, input, _ -> {}); }
+
+/** Returns the position of a remote chunk in its segment. */
+public static int numberOf(EventChunk chunk) {
+    return ((LocatedChunk) (chunk instanceof MaskedChunk masked ? masked.stored() : chunk)).chunk;
+}
 
     /** Frees the cached directories of the chunks, which were read from the input. */
     public void evictDirectories(SegmentInput input) {
@@ -178,21 +152,21 @@ public final class SegmentIndex {
                 IdFilterCache.Slot.disabled());
     }
 
-    /** Returns the chunks. Opening one calls the locator. */
-    public List<EventChunk> chunks(ChunkLocator locator) {
+    /** Returns the chunks, which read from the source. */
+    public List<EventChunk> chunks(ChunkSource source) {
         var chunks = new ArrayList<EventChunk>(entries.size());
         for (int chunk = 0; chunk < offsets.length; chunk++)
-            chunks.add(new LocatedChunk(locator, chunk));
+            chunks.add(new LocatedChunk(source, chunk));
         return chunks;
     }
 
     final class LocatedChunk implements EventChunk {
-        private final ChunkLocator locator;
+        private final ChunkSource source;
         private final int chunk;
         private final ChunkEntry entry;
 
-        LocatedChunk(ChunkLocator locator, int chunk) {
-            this.locator = locator;
+        LocatedChunk(ChunkSource source, int chunk) {
+            this.source = source;
             this.chunk = chunk;
             entry = entries.get(chunk);
         }
@@ -223,82 +197,29 @@ public final class SegmentIndex {
         }
 
         @Override
-        public ChunkReader open() {
-            return open(locator.locate(chunk));
-        }
+public ChunkReader open() {
+    SegmentChunk stored = stored();
+    int known = stored.escapes().toBits();
+    return stored.open(() -> {
+        if (stored.escapes().toBits() != known) source.onEscapesFound(chunk);
+    });
+}
 
-        @Override
-        public ChunkReader openPartly() {
-            return open(locator.locatePartly(chunk));
-        }
+@Override
+public SegmentKey segmentKey() { return source.key(); }
 
-        @Override
-        public boolean lacks(RequiredValue value) {
-            return probe(layout -> !layout.isUnfiltered(value.field()), each -> each.lacks(value));
-        }
+@Override
+public RemoteChunks remote() { return source; }
 
-        @Override
-        public boolean lacks(RequiredText text) {
-            return probe(_ -> text.text().length >= ID_BYTES_MIN, each -> each.lacks(text));
-        }
+@Override
+public @Nullable EventChunk labelTable() {
+    return labels.bytes() == 0 ? null : LabelTable.read(source.openLabels(), labels, labelEscapes);
+}
 
-        private boolean probe(Predicate<ChunkLayout> isSelective, Predicate<EventChunk> lacks) {
-            ChunkBytes bytes = locator.locateFilter(chunk, isSelective);
-            if (bytes == null) return false;
-            try {
-                return lacks.test(stored(bytes));
-            } finally {
-                bytes.release();
-            }
-        }
+void forEachEvent(ChunkEvents.Visitor visitor) { ChunkEvents.forEach(stored(), visitor); }
 
-        @Override
-        public SegmentKey segmentKey() {
-            return key;
-        }
-
-        @Override
-        public SummarizedSegment segment() {
-            return locator.segment();
-        }
-
-        @Override
-        public @Nullable EventChunk labelTable() {
-            if (labels.bytes() == 0) return null;
-            ChunkBytes bytes = locator.locateLabels();
-            try {
-                return LabelTable.read(bytes.input(), labels, labelEscapes);
-            } catch (CorruptSegmentException corruption) {
-                throw bytes.onCorruption(corruption);
-            } catch (UncheckedIOException unreadable) {
-                return null; // The chunks are read instead, and report a lasting failure.
-            } finally {
-                bytes.release();
-            }
-        }
-
-        
-
-        void forEachEvent(ChunkEvents.Visitor visitor) {
-            ChunkBytes bytes = locator.locate(chunk);
-            try {
-                ChunkEvents.forEach(stored(bytes), visitor);
-            } finally {
-                bytes.release();
-            }
-        }
-
-        private ChunkReader open(ChunkBytes bytes) {
-            return stored(bytes).open(bytes::release);
-        }
-
-        private SegmentChunk stored(ChunkBytes bytes) {
-            return SegmentIndex.this.stored(
-                    chunk,
-                    bytes.input(),
-                    corruption -> {
-                        throw bytes.onCorruption(corruption);
-                    });
-        }
-    }
+private SegmentChunk stored() {
+    return SegmentIndex.this.stored(chunk, source.open(chunk), corruption -> { throw source.onCorruption(corruption); });
+}
+}
 }

@@ -1,5 +1,7 @@
 package io.lynse.streams.remote;
 
+import java.util.Random;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.streams.segment.ByteRange;
@@ -10,10 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 class ReadPlanningTest {
-    private static final ColumnName HOST = new ColumnName(true, "host");
-    private static final ColumnName PATH = new ColumnName(true, "path");
-
-    private final ScanPattern pattern = new ScanPattern();
+    
 
     @Test
     void coalescesRangesAcrossShortGapsInAnyOrder() {
@@ -36,31 +35,24 @@ class ReadPlanningTest {
         assertThat(RangeRequests.coalesce(large, 10)).isEqualTo(large);
     }
 
-    private void read(int skippedChunks, ColumnName column) {
-        for (int i = 0; i <= skippedChunks; i++) pattern.onChunkVisited();
-        pattern.onChunkRead();
-        pattern.onColumnRead(column);
+
+@Test
+void aTableFindsEveryRangeWithinAnAddedOne() {
+    var random = new Random(1);
+    var table = new RangeTable();
+    var added = new ArrayList<ByteRange>();
+    for (int round = 0; round < 300; round++) {
+        added.add(new ByteRange(random.nextInt(900), 1 + random.nextInt(30)));
+        table.add(added.getLast(), 1000L * round);
+        for (int probe = 0; probe < 30; probe++) {
+            var wanted = new ByteRange(random.nextInt(900), 1 + random.nextInt(20));
+            long position = table.find(wanted);
+            assertThat(position >= 0).isEqualTo(added.stream().anyMatch(each -> each.contains(wanted)));
+            if (position < 0) continue;
+            ByteRange source = added.get((int) (position / 1000));
+            assertThat(source.contains(wanted)).isTrue();
+            assertThat(source.offset() + position % 1000).isEqualTo(wanted.offset());
+        }
     }
-
-    @Test
-    void aQueryIsAScanOnlyWhileItReadsManyOfItsChunks() {
-        for (int i = 0; i < 10; i++) read(20, HOST);
-        assertThat(pattern.scannedColumns()).isEmpty();
-
-        for (int i = 0; i < 3; i++) read(5, HOST);
-        assertThat(pattern.scannedColumns()).containsExactly(HOST);
-
-        read(40, HOST);
-        assertThat(pattern.scannedColumns()).isEmpty();
-    }
-
-    @Test
-    void aScanForgetsAColumnThatItNoLongerReads() {
-        read(0, PATH);
-        for (int i = 0; i < 3; i++) read(0, HOST);
-        assertThat(pattern.scannedColumns()).containsExactlyInAnyOrder(HOST, PATH);
-
-        read(0, HOST);
-        assertThat(pattern.scannedColumns()).containsExactly(HOST);
-    }
+}
 }

@@ -1,0 +1,212 @@
+package io.lynse.streams.remote;
+
+import io.lynse.query.source.ScanWait;
+import java.util.function.Supplier;
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.error.LynseException;
+import java.util.concurrent.Executor;
+import java.util.SequencedSet;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.Map;
+import java.util.List;
+import io.lynse.memory.MemoryAccount;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.LinkedHashSet;
+
+/**
+ * Sends the range requests of a process, and holds their responses until they are read. Queries
+ * that need the same bytes share a request. Thread-safe.
+ *
+ * <p>Read-ahead starts only within the budget of bytes. A request that a reader waits for starts
+ * regardless, so no query waits for the memory of another. Without budget, its response goes only
+ * to the waiting readers and to the disk cache.
+ *
+ * <p>Small requests start first, and large ones leave them a quarter of the budget. Scans therefore
+ * do not delay lookups.
+ */
+final class FetchQueue {
+    private static final int SMALL_BYTES_MAX = 128 << 10;
+
+    /** One request. The monitor of the queue guards the mutable fields. */
+    static final class Fetch {
+        private final Object object;
+        private final ByteRange range;
+        private final Supplier<RangeBuffer> download;
+
+        /** Null once the fetch is dropped, so that a lease retains no unbudgeted bytes. */
+        private @Nullable CompletableFuture<RangeBuffer> response = new CompletableFuture<>();
+
+        private int leases = 1;
+        private boolean isRunning;
+        private boolean isBudgeted;
+
+        private Fetch(Object object, ByteRange range, Supplier<RangeBuffer> download) {
+            this.object = object;
+            this.range = range;
+            this.download = download;
+        }
+    }
+
+    private final Executor threads;
+    private final int runningMax;
+    private final MemoryAccount memory;
+    private final Map<Object, List<Fetch>> byObject = new HashMap<>();
+    private final SequencedSet<Fetch> awaited = new LinkedHashSet<>();
+    private final SequencedSet<Fetch> small = new LinkedHashSet<>();
+    private final SequencedSet<Fetch> large = new LinkedHashSet<>();
+    private int running;
+
+    FetchQueue(Executor threads, int runningMax, MemoryAccount memory) {
+        this.threads = threads;
+        this.runningMax = runningMax;
+        this.memory = memory;
+    }
+
+    /** Returns a fetch that includes the range, or null. The caller must {@link #release} it. */
+    synchronized @Nullable Fetch join(Object object, ByteRange wanted) {
+        for (Fetch fetch : byObject.getOrDefault(object, List.of())) {
+            if (!fetch.range.contains(wanted)) continue;
+            fetch.leases++;
+            return fetch;
+        }
+        return null;
+    }
+
+    /** Queues a request, unless another includes its range. The caller must {@link #release} it. */
+    synchronized Fetch add(Object object, ByteRange range, Supplier<RangeBuffer> download) {
+        Fetch fetch = join(object, range);
+        if (fetch != null) return fetch;
+        fetch = new Fetch(object, range, download);
+        byObject.computeIfAbsent(object, _ -> new ArrayList<>()).add(fetch);
+        (range.bytes() <= SMALL_BYTES_MAX ? small : large).add(fetch);
+        dispatch();
+        return fetch;
+    }
+
+    /** Waits for the response. Returns null if the fetch was dropped before this call. */
+    @Nullable RangeBuffer await(Fetch fetch) {
+        Future<RangeBuffer> response = expedite(fetch);
+        return response == null ? null : await(fetch, response);
+}
+
+/** A failure stays listed until one reader has received it, so that its retry has a backoff. */
+private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
+    try {
+        return ScanWait.await(response);
+    } finally {
+        if (response.state() == Future.State.FAILED) drop(fetch);
+    }
+}
+
+    /** Sends a request that is shared with no other reader, and waits for the response. */
+    RangeBuffer fetchAlone(ByteRange range, Supplier<RangeBuffer> download) {
+        return fetch(new Object(), range, download);
+    }
+
+    /** Sends or joins a request, and waits for the response. */
+    RangeBuffer fetch(Object object, ByteRange range, Supplier<RangeBuffer> download) {
+        Fetch fetch;
+        Future<RangeBuffer> response;
+        synchronized (this) {
+            fetch = add(object, range, download);
+            response = expedite(fetch);
+        }
+        try {
+            if (response == null) throw stopping(new RejectedExecutionException()); return await(fetch, response);
+        } finally {
+            release(List.of(fetch));
+        }
+    }
+
+    private synchronized @Nullable Future<RangeBuffer> expedite(Fetch fetch) {
+        Future<RangeBuffer> response = fetch.response;
+        if (small.remove(fetch) || large.remove(fetch)) {
+            awaited.add(fetch);
+            dispatch();
+        }
+        return response;
+    }
+
+    /** A running request is completed for the disk cache, so that a retry of its query makes progress. */
+    synchronized void release(List<Fetch> fetches) {
+        for (Fetch fetch : fetches) if (--fetch.leases == 0 && !fetch.isRunning) drop(fetch);
+        dispatch();
+    }
+
+    /** Hides the fetches that include a corrupt range from later readers. */
+    synchronized void discard(Object object, ByteRange corrupt) {
+        unlist(object, fetch -> fetch.range.contains(corrupt));
+    }
+
+    private void unlist(Object object, Predicate<Fetch> matches) {
+        List<Fetch> fetches = byObject.get(object);
+        if (fetches != null && fetches.removeIf(matches) && fetches.isEmpty()) byObject.remove(object);
+    }
+
+    private synchronized void drop(Fetch fetch) {
+        dequeue(fetch);
+        unlist(fetch.object, fetch::equals);
+        if (fetch.isBudgeted) memory.release(fetch.range.bytes());
+        fetch.isBudgeted = false;
+        fetch.response = null;
+    }
+
+    private void dequeue(Fetch fetch) {
+        if (!small.remove(fetch) && !large.remove(fetch)) awaited.remove(fetch);
+    }
+
+    private void dispatch() {
+        while (running < runningMax) {
+            SequencedSet<Fetch> queue = !awaited.isEmpty() ? awaited : !small.isEmpty() ? small : large;
+            if (queue.isEmpty()) return;
+            Fetch next = queue.getFirst();
+            int bytes = next.range.bytes();
+            next.isBudgeted = (bytes <= SMALL_BYTES_MAX || memory.usedBytes() + bytes <= memory.bytesMax() / 4 * 3) && memory.tryReserve(bytes);
+            if (!next.isBudgeted && awaited.isEmpty()) return;
+            start(next);
+        }
+    }
+
+    private void start(Fetch fetch) {
+        CompletableFuture<RangeBuffer> response = Objects.requireNonNull(fetch.response);
+        dequeue(fetch);
+        try {
+            threads.execute(() -> run(fetch, response));
+            fetch.isRunning = true;
+            running++;
+        } catch (RejectedExecutionException closed) {
+            drop(fetch);
+            response.completeExceptionally(stopping(closed));
+        }
+    }
+
+    private static LynseException stopping(Exception cause) {
+        return SegmentCache.unavailable("the node is stopping", cause);
+    }
+
+    private void run(Fetch fetch, CompletableFuture<RangeBuffer> response) {
+        RangeBuffer bytes;
+        try {
+            bytes = fetch.download.get();
+        } catch (RuntimeException | Error failure) {
+            onEnded(fetch, /* failed= */ true);
+            response.completeExceptionally(failure);
+            return;
+        }
+        onEnded(fetch, /* failed= */ false);
+        response.complete(bytes);
+    }
+
+    private synchronized void onEnded(Fetch fetch, boolean failed) {
+        running--;
+        fetch.isRunning = false;
+        if (fetch.leases == 0 || !(failed || fetch.isBudgeted)) drop(fetch);
+        dispatch();
+    }
+}

@@ -1,0 +1,14 @@
+package io.lynse.streams.remote;
+
+import java.nio.ByteBuffer;
+import io.lynse.streams.segment.ByteRange;
+
+/** A range of an object on the heap. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record RangeBuffer(ByteRange range, byte[] bytes) {
+    ByteBuffer slice(ByteRange part) {
+        return ByteBuffer.wrap(bytes, (int) (part.offset() - range.offset()), part.bytes());
+    }
+
+    void copy(ByteRange part, byte[] into) { slice(part).get(into, 0, part.bytes()); }
+}
