@@ -56,6 +56,11 @@ public final class ChunkFilter {
         default List<RequiredText> requiredTexts() {
             return List.of();
         }
+
+        /** Returns texts that each kept row has as the value of some field. */
+        default List<String> requiredFieldTexts() {
+            return List.of();
+        }
     }
 
     private record All(List<Step> steps) implements Step {
@@ -75,6 +80,23 @@ public final class ChunkFilter {
         @Override
         public List<RequiredText> requiredTexts() {
             return steps.stream().flatMap(step -> step.requiredTexts().stream()).toList();
+        }
+
+        @Override
+        public List<String> requiredFieldTexts() {
+            return steps.stream().flatMap(step -> step.requiredFieldTexts().stream()).toList();
+        }
+    }
+
+    private record OnFieldText(String text, Step test) implements Step {
+        @Override
+        public void retain(String stream, ChunkReader reader, BitSet rows) {
+            test.retain(stream, reader, rows);
+        }
+
+        @Override
+        public List<String> requiredFieldTexts() {
+            return List.of(text);
         }
     }
 
@@ -130,6 +152,11 @@ public final class ChunkFilter {
 
     public static ChunkFilter ofChunks(Step step) {
         return new ChunkFilter(step);
+    }
+
+    /** Returns a filter for a step that keeps a row only if some field has this text. */
+    public static ChunkFilter ofFieldText(String text, Step step) {
+        return new ChunkFilter(hasOneSpelling(text) ? new OnFieldText(text, step) : step);
     }
 
     /** Clears rows whose field cannot have this text, mostly without reading the column. */
@@ -213,6 +240,10 @@ public final class ChunkFilter {
     /** Returns texts without which the filter keeps no row. */
     List<RequiredText> requiredTexts() {
         return root.requiredTexts();
+    }
+
+    List<String> requiredFieldTexts() {
+        return root.requiredFieldTexts();
     }
 
     /** Clears exactly the rows that the stage drops. */

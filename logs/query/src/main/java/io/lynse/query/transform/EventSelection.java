@@ -9,6 +9,7 @@ import io.lynse.query.source.RequiredValue;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -71,33 +72,39 @@ public final class EventSelection {
     }
 
     /** Is like {@link #rulesOut}, but also runs the filters, which can read columns. */
-public boolean matchesNoRow(String stream, EventChunk chunk) {
-    if (rulesOut(chunk)) return true;
-    try (ChunkReader reader = chunk.open()) {
-        var rows = new BitSet(chunk.size());
-        rows.set(0, chunk.size());
-        filter(stream, reader, rows);
-        return rows.isEmpty();
+    public boolean matchesNoRow(String stream, EventChunk chunk) {
+        if (rulesOut(chunk)) return true;
+        try (ChunkReader reader = chunk.open()) {
+            var rows = new BitSet(chunk.size());
+            rows.set(0, chunk.size());
+            filter(stream, reader, rows);
+            return rows.isEmpty();
+        }
     }
-}
 
-/** Returns the values and texts that every match contains, apart from those of label matchers. */
-public List<byte[]> requiredTexts() {
-    var texts = new ArrayList<byte[]>();
-    for (ChunkFilter filter : filters) {
-        if (filter.readsOnlyLabels()) continue;
-        for (RequiredValue value : filter.requiredValues()) texts.add(value.text());
-        for (RequiredText text : filter.requiredTexts()) texts.add(text.text());
+    /**
+     * Returns the values and texts that every match contains, apart from those of label matchers.
+     */
+    public List<byte[]> requiredTexts() {
+        var texts = new ArrayList<byte[]>();
+        for (ChunkFilter filter : filters) {
+            if (filter.readsOnlyLabels()) continue;
+            for (RequiredValue value : filter.requiredValues()) texts.add(value.text());
+            for (RequiredText text : filter.requiredTexts()) texts.add(text.text());
+            for (String text : filter.requiredFieldTexts())
+                texts.add(text.getBytes(StandardCharsets.US_ASCII));
+        }
+        return texts;
     }
-    return texts;
-}
 
-/** Returns whether a filter other than a label matcher requires a value of a field. */
-public boolean requiresValue() {
-    return filters.stream().anyMatch(filter -> !filter.readsOnlyLabels() && !filter.requiredValues().isEmpty());
-}
+    /** Returns whether a filter other than a label matcher requires a value of a field. */
+    public boolean requiresValue() {
+        return filters.stream()
+                .anyMatch(
+                        filter -> !filter.readsOnlyLabels() && !filter.requiredValues().isEmpty());
+    }
 
-public LabelPruning newLabelPruning() {
+    public LabelPruning newLabelPruning() {
         return new LabelPruning(filters.stream().filter(ChunkFilter::readsOnlyLabels).toList());
     }
 

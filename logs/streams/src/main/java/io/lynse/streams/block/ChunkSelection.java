@@ -1,32 +1,29 @@
 package io.lynse.streams.block;
 
-import io.lynse.streams.segment.SegmentDescription;
-import io.lynse.streams.segment.DeletedEvents;
-import java.util.OptionalLong;
-import io.lynse.query.source.Pending;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.Pending;
 import io.lynse.streams.remote.RemoteSegment;
-
+import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.MaskedChunk;
+import io.lynse.streams.segment.SegmentDescription;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Presents the blocks of a stream as the {@link ChunkTree} of one request. The times are inclusive.
  */
-record ChunkSelection(
-        long minTimeNanos, long maxTimeNanos, long afterSequence) {
+record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) {
     /** Returns a node for each tree that can have selected events. */
     List<ChunkTree> nodes(BlockTree... trees) {
         return Stream.of(trees)
                 .filter(tree -> overlaps(tree.totals().extent()))
-                .<ChunkTree>map(
-                        this::node)
+                .<ChunkTree>map(this::node)
                 .toList();
     }
 
@@ -37,38 +34,69 @@ record ChunkSelection(
     }
 
     private ChunkTree node(BlockTree tree) {
-Extent extent = tree.totals().extent();
-return switch (tree) {
-case BlockTree.NoBlocks _ -> new ChunkTree.Branch(extent, List::of);
-case BlockTree.Fork fork -> new ChunkTree.Branch(extent, () -> nodes(fork.older(), fork.newer()));
-case BlockTree.OneBlock(EventBlock block, BlockTotals totals) -> new ChunkTree.Block(extent,
-    block.sealed() && !totals.hasMemtables() ? OptionalLong.of(block.eventHash()) : OptionalLong.empty(),
-    totals.hasDeletions(), null, () -> leaves(block));
-}; }
+        Extent extent = tree.totals().extent();
+        return switch (tree) {
+            case BlockTree.NoBlocks _ -> new ChunkTree.Branch(extent, List::of);
+            case BlockTree.Fork fork ->
+                    new ChunkTree.Branch(extent, () -> nodes(fork.older(), fork.newer()));
+            case BlockTree.OneBlock(EventBlock block, BlockTotals totals) ->
+                    new ChunkTree.Block(
+                            extent,
+                            block.sealed() && !totals.hasMemtables()
+                                    ? OptionalLong.of(block.eventHash())
+                                    : OptionalLong.empty(),
+                            totals.hasDeletions(),
+                            block.summary(),
+                            () -> leaves(block));
+        };
+    }
 
     private List<ChunkTree> leaves(EventBlock block) {
         var leaves = new ArrayList<ChunkTree>();
         for (RemoteSegment segment : block.remote()) {
             if (!segment.object().overlaps(minTimeNanos, maxTimeNanos)) continue;
             leaves.add(leaf(block, segment.object().description(), segment::startListing));
-}
-for (StoredSegment segment : block.segments())
-    leaves.add(leaf(block, segment.description(), () -> () -> chunksOf(block.stream(), segment)));
-Pending<List<EventChunk>> buffered = () -> selected(block, block.buffer().chunksAfter(afterSequence));
-leaves.add(new ChunkTree.Leaf(block.bufferExtent(), OptionalLong.empty(), !block.deleted().isEmpty(), false, () -> buffered));
-leaves.removeIf(leaf -> !overlaps(leaf.extent()));
-return leaves;
-}
+        }
+        for (StoredSegment segment : block.segments())
+            leaves.add(
+                    leaf(
+                            block,
+                            segment.description(),
+                            () -> () -> chunksOf(block.stream(), segment)));
+        Pending<List<EventChunk>> buffered =
+                () -> selected(block, block.buffer().chunksAfter(afterSequence));
+        leaves.add(
+                new ChunkTree.Leaf(
+                        block.bufferExtent(),
+                        OptionalLong.empty(),
+                        !block.deleted().isEmpty(),
+                        false,
+                        () -> buffered));
+        leaves.removeIf(leaf -> !overlaps(leaf.extent()));
+        return leaves;
+    }
 
-private ChunkTree leaf(EventBlock block, SegmentDescription segment, Supplier<Pending<List<EventChunk>>> start) {
-    Extent extent = block.extentOf(segment);
-    boolean hasDeletions = extent.events() < segment.events();
-    long hash = segment.eventHash();
-    if (hasDeletions) for (DeletedEvents each : block.deleted()) hash -= each.eventHash();
-    return new ChunkTree.Leaf(extent, OptionalLong.of(hash), hasDeletions, block.isRemote(), () -> start.get().map(all -> selected(block, all)));
-}
+    private ChunkTree leaf(
+            EventBlock block,
+            SegmentDescription segment,
+            Supplier<Pending<List<EventChunk>>> start) {
+        Extent extent = block.extentOf(segment);
+        boolean hasDeletions = extent.events() < segment.events();
+        long hash = segment.eventHash();
+        if (hasDeletions) for (DeletedEvents each : block.deleted()) hash -= each.eventHash();
+        return new ChunkTree.Leaf(
+                extent,
+                OptionalLong.of(hash),
+                hasDeletions,
+                block.isRemote(),
+                () -> start.get().map(all -> selected(block, all)));
+    }
 
-    private List<EventChunk> selected(EventBlock block, List<EventChunk> chunks) { return MaskedChunk.mask(chunks.stream().filter(chunk -> overlaps(Extent.of(chunk))).toList(), block.deleted()); }
+    private List<EventChunk> selected(EventBlock block, List<EventChunk> chunks) {
+        return MaskedChunk.mask(
+                chunks.stream().filter(chunk -> overlaps(Extent.of(chunk))).toList(),
+                block.deleted());
+    }
 
     private static List<EventChunk> chunksOf(String stream, StoredSegment segment) {
         String corruption = segment.corruption();

@@ -219,7 +219,10 @@ public record EventBlock(
                 sealed,
                 segments,
                 opened,
-                summaryObject == null ? null : new RemoteSummary(summaryObject),
+                summaryObject == null
+                        ? null
+                        : new RemoteSummary(
+                                cache, directory, summaryObject, opened, lastArrivalMillis),
                 buffer,
                 deleted);
     }
@@ -227,6 +230,7 @@ public record EventBlock(
     /** Removes the block's objects from the cache. */
     void onExpired() {
         remote.forEach(RemoteSegment::onExpired);
+        if (summary != null) summary.onExpired();
     }
 
     /**

@@ -1,30 +1,36 @@
 package io.lynse.streams.remote;
 
-import io.lynse.query.source.SegmentKey;
-import io.lynse.query.source.Pending;
-import io.lynse.streams.segment.ByteRange;
 import io.lynse.error.LynseException;
-import io.lynse.streams.segment.SegmentObject;
-import java.io.UncheckedIOException;
-import io.lynse.streams.segment.SegmentInput;
 import io.lynse.query.source.EventChunk;
-import java.util.Iterator;
-import java.util.HashSet;
-import java.util.Set;
-import io.lynse.streams.commit.StreamManifest;
-import io.lynse.streams.segment.SegmentIndex;
-import java.util.List;
-import io.lynse.streams.segment.CorruptSegmentException;
-import java.nio.file.Path;
-import java.io.IOException;
+import io.lynse.query.source.Pending;
+import io.lynse.query.source.SegmentKey;
 import io.lynse.streams.commit.StreamDirectory;
-import java.util.ArrayDeque;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CachedIndex;
-import org.jspecify.annotations.Nullable;
+import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.HeapSegmentInput;
-import java.util.stream.Collectors;
+import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.streams.segment.SegmentInput;
+import io.lynse.streams.segment.SegmentObject;
+import io.lynse.streams.summary.SummaryObject;
 
-/** A segment of a remote block. Its chunk index is read on demand, and can be evicted. Thread-safe. */
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A segment of a remote block. Its chunk index is read on demand, and can be evicted. Thread-safe.
+ */
 public final class RemoteSegment {
     private static final int PARALLEL_PROBES = 16;
 
@@ -46,9 +52,19 @@ public final class RemoteSegment {
      * @param directory holds the segment's index file
      * @param arrivalMillis the arrival time of the block's newest event
      */
-    public RemoteSegment(SegmentCache cache, StreamDirectory directory, SegmentObject object, long arrivalMillis) {
+    public RemoteSegment(
+            SegmentCache cache,
+            StreamDirectory directory,
+            SegmentObject object,
+            long arrivalMillis) {
         this.object = object;
-        remote = new RemoteObject(cache, directory, object.key(), object.description().bytes(), arrivalMillis);
+        remote =
+                new RemoteObject(
+                        cache,
+                        directory,
+                        object.key(),
+                        object.description().bytes(),
+                        arrivalMillis);
         key = new SegmentKey(object.description().chunks());
     }
 
@@ -56,15 +72,23 @@ public final class RemoteSegment {
     public static Set<String> indexFileNames(StreamManifest manifest) {
         return manifest.streams().stream()
                 .flatMap(stream -> stream.blocks().stream())
-                .flatMap(block -> block.objects().stream())
-                .map(object -> RemoteObject.cacheFileName(object.key()))
+                .flatMap(
+                        block ->
+                                Stream.concat(
+                                        block.objects().stream().map(SegmentObject::key),
+                                        Stream.ofNullable(block.summary()).map(SummaryObject::key)))
+                .map(RemoteObject::cacheFileName)
                 .collect(Collectors.toSet());
     }
 
     /** Returns the position of a remote chunk in its segment. */
-    public static int numberOf(EventChunk chunk) { return SegmentIndex.numberOf(chunk); }
+    public static int numberOf(EventChunk chunk) {
+        return SegmentIndex.numberOf(chunk);
+    }
 
-    public SegmentObject object() { return object; }
+    public SegmentObject object() {
+        return object;
+    }
 
     /**
      * Reads the chunk index from the block's summary, so that one request serves all its segments.
@@ -75,7 +99,9 @@ public final class RemoteSegment {
         indexCopy = new IndexCopy(summary, section, offset);
     }
 
-    RangeKind indexKind() { return remote.bytes > SMALL_BYTES_MAX ? RangeKind.INDEX : RangeKind.DATA; }
+    RangeKind indexKind() {
+        return remote.bytes > SMALL_BYTES_MAX ? RangeKind.INDEX : RangeKind.DATA;
+    }
 
     /** Assumes that the filters have their typical size. */
     boolean hasRoomForFilters() {
@@ -89,7 +115,10 @@ public final class RemoteSegment {
      */
     public void keepIndex(Path file, Runnable onDone) {
         if (hasRoomForFilters()) {
-            var _ = remote.cache.startIndexing(() -> IndexPreload.run(this, file)).whenComplete((_, _) -> onDone.run());
+            var _ =
+                    remote.cache
+                            .startIndexing(() -> IndexPreload.run(this, file))
+                            .whenComplete((_, _) -> onDone.run());
         } else {
             onDone.run();
         }
@@ -101,10 +130,17 @@ public final class RemoteSegment {
         if (cached != null) return () -> chunks(cached);
         IndexCopy copy = indexCopy;
         return (copy == null || remote.cached.isIndexed(tail()) ? startTail() : startCopy(copy))
-                .map(loaded -> chunks(index.putIfAbsent(loaded, CachedIndex.CHUNK_BYTES * loaded.chunkCount())));
+                .map(
+                        loaded ->
+                                chunks(
+                                        index.putIfAbsent(
+                                                loaded,
+                                                CachedIndex.CHUNK_BYTES * loaded.chunkCount())));
     }
 
-    private List<EventChunk> chunks(SegmentIndex loaded) { return loaded.chunks(new SegmentReader(this, loaded)); }
+    private List<EventChunk> chunks(SegmentIndex loaded) {
+        return loaded.chunks(new SegmentReader(this, loaded));
+    }
 
     ByteRange tail() {
         int bytes = SegmentIndex.tailBytes(object.description());
@@ -112,22 +148,26 @@ public final class RemoteSegment {
     }
 
     private Pending<SegmentIndex> startTail() {
-        return remote.start(List.of(tail()), indexKind(), input -> readIndex(input, tail().offset()));
+        return remote.start(
+                List.of(tail()), indexKind(), input -> readIndex(input, tail().offset()));
     }
 
     private Pending<SegmentIndex> startCopy(IndexCopy copy) {
-        Pending<SegmentIndex> started = copy.summary.start(List.of(copy.section), input -> readIndex(input, copy.offset));
-        return Pending.of(() -> {
-            try {
-                return started.await();
-            } catch (LynseException failure) {
-                if (!copy.summary.isReportedLostBy(failure)) throw failure;
-            }
-            indexCopy = null;
-            try (Pending<SegmentIndex> original = startTail()) {
-                return original.await();
-            }
-        }, started::close);
+        Pending<SegmentIndex> started =
+                copy.summary.start(List.of(copy.section), input -> readIndex(input, copy.offset));
+        return Pending.of(
+                () -> {
+                    try {
+                        return started.await();
+                    } catch (LynseException failure) {
+                        if (!copy.summary.isReportedLostBy(failure)) throw failure;
+                    }
+                    indexCopy = null;
+                    try (Pending<SegmentIndex> original = startTail()) {
+                        return original.await();
+                    }
+                },
+                started::close);
     }
 
     private SegmentIndex readIndex(SegmentInput input, long offset) {
@@ -141,7 +181,9 @@ public final class RemoteSegment {
     }
 
     private SegmentIndex decodeIndex(String source, byte[] tail) {
-        return SegmentIndex.read(new HeapSegmentInput(source, remote.bytes, tail().offset(), tail), object.description());
+        return SegmentIndex.read(
+                new HeapSegmentInput(source, remote.bytes, tail().offset(), tail),
+                object.description());
     }
 
     /** Returns the segments whose chunk index is missing or corrupt in the store. */
@@ -159,7 +201,9 @@ public final class RemoteSegment {
 
     private boolean isLost() {
         try {
-            RangeBuffer tail = remote.cache.downloads.read(object.key(), tail(), Requester.current().control());
+            RangeBuffer tail =
+                    remote.cache.downloads.read(
+                            object.key(), tail(), Requester.current().control());
             var _ = decodeIndex(location(), tail.bytes());
             return false;
         } catch (CorruptSegmentException corruption) {
@@ -171,17 +215,23 @@ public final class RemoteSegment {
     }
 
     /** See {@link RemoteObject#isReportedLostBy}. */
-    public boolean isReportedLostBy(LynseException failure) { return remote.isReportedLostBy(failure); }
+    public boolean isReportedLostBy(LynseException failure) {
+        return remote.isReportedLostBy(failure);
+    }
 
     /** Returns the full location of the object, for messages. */
-    public String location() { return remote.location(); }
+    public String location() {
+        return remote.location();
+    }
 
     /**
      * Downloads the segment to a file outside the cache, and verifies it.
      *
      * @throws LynseException Unavailable if the store fails
      */
-    public void copyTo(Path file) { remote.cache.downloads.copy(object, file); }
+    public void copyTo(Path file) {
+        remote.cache.downloads.copy(object, file);
+    }
 
     /** See {@link RemoteObject#close}. The object stays in the store. */
     public void onExpired() {
