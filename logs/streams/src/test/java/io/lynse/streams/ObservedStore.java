@@ -1,5 +1,9 @@
 package io.lynse.streams;
 
+import java.io.UncheckedIOException;
+import java.util.function.BiFunction;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 
@@ -16,7 +20,12 @@ final class ObservedStore implements ObjectStore {
 
     final Queue<ObservedGet> gets = new ConcurrentLinkedQueue<>();
     volatile Consumer<ObservedGet> beforeGet = _ -> {};
-    private final ObjectStore store;
+    
+
+/** Can replace the response to a range request. */
+volatile BiFunction<ObservedGet, byte[], byte[]> onRange = (_, bytes) -> bytes;
+
+private final ObjectStore store;
 
     ObservedStore(Path root) {
         store = new DirectoryObjectStore(root);
@@ -41,6 +50,15 @@ final class ObservedStore implements ObjectStore {
     }
 
     @Override
+public InputStream get(String key, long offset, long bytes) {
+    try (InputStream in = get(key, offset)) {
+        return new ByteArrayInputStream(onRange.apply(new ObservedGet(key, offset), in.readNBytes(Math.toIntExact(bytes))));
+    } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+    }
+}
+
+@Override
     public List<ObjectInfo> list(String prefix) {
         return store.list(prefix);
     }

@@ -146,7 +146,7 @@ class RangedReadsIT {
     }
 
     @Test
-    void aBareWordRebuildsAMissingIndex() throws IOException {
+    void aBareWordFetchesMissingFilters() throws IOException {
         Path missing = indexes().getFirst();
         stream.node.stop();
         Files.delete(missing);
@@ -171,17 +171,17 @@ class RangedReadsIT {
     @Test
     void theRequestsOfAScanRunInParallel() {
         var resume = new CompletableFuture<Boolean>();
-        // The requests before these belong to the chunks that reveal the scan.
+        // The first requests show that the column suffices.
         stream.store.beforeGet =
                 _ -> {
-                    if (stream.store.gets.size() > BLOCK_CHUNKS) resume.join();
+                    if (stream.store.gets.size() > 2 * BLOCK_CHUNKS) resume.join();
                 };
         var scan =
                 CompletableFuture.supplyAsync(
                         () -> stream.run("search status=s1 | stats count"),
                         Thread::startVirtualThread);
         try {
-            TestStreams.waitUntil(() -> stream.store.gets.size() >= 2 * BLOCK_CHUNKS);
+            TestStreams.waitUntil(() -> stream.store.gets.size() >= 4 * BLOCK_CHUNKS);
         } finally {
             resume.complete(true);
         }
@@ -189,29 +189,33 @@ class RangedReadsIT {
     }
 
     @Test
-    void aFullScanDownloadsWholeSegments() {
+    void aFullScanCoalescesItsChunks() {
         assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
 
-        assertThat(stream.store.downloads()).doesNotHaveDuplicates().hasSize(BLOCKS);
-        assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(BLOCKS + 12);
+        assertThat(stream.store.gets).doesNotHaveDuplicates().hasSizeLessThanOrEqualTo(BLOCKS + 12);
         assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 11 / 10);
         assertSendsNoRequest(() -> assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan));
     }
 
     @Test
-    void separateQueriesThatReadConsecutiveChunksSwitchToADownload() {
-        for (int chunk = 0; chunk < BLOCK_CHUNKS; chunk++) {
-            try (EventView view = stream.node.dataset().view()) {
-                List<EventChunk> chunks = view.chunks("main", Long.MIN_VALUE, Long.MAX_VALUE, 0);
-                try (ChunkReader reader = chunks.get(chunk).open()) {
-                    assertThat(reader.raw(1)).isEqualTo(SAMPLES.get(chunk));
-                }
-            }
-        }
+    void aScanDoesNotEvictTheChunkOfARepeatedLookup() {
+    stream.restart(storedBytes / 2);
+    assertFinds(CHUNK);
+    assertFinds(CHUNK);
 
-        assertThat(stream.store.downloads()).hasSize(1);
-        assertThat(stream.store.gets).hasSizeLessThan(BLOCK_CHUNKS);
-    }
+    assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
+
+    assertThat(stream.stats().evictions()).isPositive();
+    assertSendsNoRequest(() -> assertFinds(CHUNK));
+}
+
+@Test
+void theIndexesOfAllSegmentsAreRequestedTogether() {
+    stream.node.resources.cache.evict(Long.MAX_VALUE);
+    stream.store.beforeGet = _ -> TestStreams.waitUntil(() -> stream.store.gets.size() >= BLOCKS);
+
+    assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
+}
 
     @Test
     void theHeadOfAQueryReadsOnlyTheNewestChunks() {
@@ -221,7 +225,7 @@ class RangedReadsIT {
     }
 
     @Test
-    void missingAndCorruptIndexesAreRebuiltWithRanges() throws IOException {
+    void missingAndCorruptIndexesAreFetchedAgain() throws IOException {
         List<Path> files = indexes();
         stream.node.stop();
         Files.delete(files.get(0));
@@ -239,18 +243,18 @@ class RangedReadsIT {
         assertThat(indexes()).isEqualTo(files);
         stream.restart(RemoteStream.CACHE_BYTES);
         assertFinds(CHUNK);
-        assertThat(stream.stats().filterFetches()).isZero();
+        assertThat(stream.stats().filterFetches()).isZero(); assertThat(stream.store.gets).as("with the recorded escapes").hasSize(1);
     }
 
     @Test
-    void aScanWithoutIndexesDownloadsTheSegmentsAndKeepsTheirIndexes() throws IOException {
+    void aScanWithoutIndexesReadsEachByteOnce() throws IOException {
         stream.node.stop();
         for (Path file : indexes()) Files.delete(file);
         stream.restart(RemoteStream.CACHE_BYTES);
 
-        assertThat(stream.run("search status=s1 | stats count")).hasSize(1);
+        assertThat(stream.run("search s1 | stats count")).hasSize(1);
 
-        assertThat(stream.store.downloads()).hasSize(BLOCKS);
+assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 101 / 100);
         assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(4 * BLOCKS);
         assertThat(stream.stats().filterFetches()).isZero();
         TestStreams.waitUntil(() -> indexes().size() == BLOCKS);
@@ -272,7 +276,7 @@ class RangedReadsIT {
 
         assertThat(indexes()).isEqualTo(kept);
         assertThat(stream.stats().bytes()).isLessThanOrEqualTo(cacheBytes);
-        assertThat(stream.stats().bypasses()).isPositive();
+        assertThat(stream.stats().evictions()).isPositive();
         assertThat(stream.queryMemoryBytes()).isZero();
     }
 

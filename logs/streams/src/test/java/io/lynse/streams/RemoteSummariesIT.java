@@ -95,7 +95,9 @@ class RemoteSummariesIT {
     private void upload(int blocks) {
         TestStreams.waitUntil(() -> node.dataset().readyUploads().size() == blocks);
         node.upload(store).forEach(node::submit);
-        // The cached results of the local blocks would also answer for the remote ones.
+        // The local files are deleted once their indexes are cached.
+node.replica().leaseCheckpoint(node.replica().nodeId()).close(); TestStreams.waitUntil(() -> node.files(".seg").isEmpty());
+// The cached results of the local blocks would also answer for the remote ones.
         executor.close();
         executor = newExecutor();
     }

@@ -157,7 +157,7 @@ class SegmentCacheIT {
         store.beforeGet = _ -> measure.run();
 
         assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan);
-        assertThat(store.downloads()).doesNotHaveDuplicates().hasSizeGreaterThan(BLOCKS / 2);
+        assertThat(store.gets).doesNotHaveDuplicates().hasSize(2 * BLOCKS);
 
         var scans = Stream.of(SCAN, SCAN, SCAN, SCAN).map(this::start).toList();
         CompletableFuture<List<Map<String, Object>>> rows = start(ROWS);
@@ -183,31 +183,20 @@ class SegmentCacheIT {
     }
 
     @Test
-    void aPinPreventsEvictionAndAScanDoesNotDownloadAnEvictedSegmentAgain() {
-        uploadTwoChunks("first");
-        List<String> second = uploadTwoChunks("second");
-        long largest =
-                store.list("").stream()
-                        .mapToLong(ObjectStore.ObjectInfo::bytes)
-                        .max()
-                        .orElseThrow();
-        restartWithCache(largest);
-        try (EventView view = node.dataset().view()) {
-            List<EventChunk> chunks = view.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0);
-            try (ChunkReader pinned = chunks.getFirst().open()) {
-                assertThat(node.events("second")).isEqualTo(second);
-                assertThat(pinned.raw(0)).hasSize(16);
-                assertThat(store.downloads()).hasSize(1);
-            }
-            assertThat(node.events("second")).isEqualTo(second);
-            assertThat(node.resources.cacheStats().evictions()).isEqualTo(1);
+    void anOpenReaderOutlastsTheEvictionOfItsChunk() {
+    List<String> local = uploadTwoChunks("first");
+    restartWithCache(storedBytes);
+    assertThat(node.events("first")).isEqualTo(local);
 
-            try (ChunkReader evicted = chunks.getLast().open()) {
-                assertThat(evicted.raw(0)).hasSize(16);
-            }
-        }
-        assertThat(store.downloads()).hasSize(2);
+    try (EventView view = node.dataset().view();
+        ChunkReader reader = view.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0).getFirst().open()) {
+        assertThat(reader.timesNanos()).isNotEmpty();
+        node.resources.cache.evict(Long.MAX_VALUE);
+
+        assertThat(cachedFiles()).isEmpty();
+        assertThat(local.getFirst()).endsWith(" " + reader.raw(0));
     }
+}
 
     @Test
     void aQueryTimesOutWhileTheStoreHangs() {
@@ -234,8 +223,7 @@ class SegmentCacheIT {
 
         assertThat(node.events("large")).isEqualTo(local);
         assertThat(node.resources.cacheStats().bypasses()).isEqualTo(2);
-        assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan);
-        assertThat(cachedFiles()).isEmpty();
+        assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan); assertThat(cachedBytes()).isLessThanOrEqualTo(1000);
     }
 
     @Test
@@ -250,24 +238,20 @@ class SegmentCacheIT {
     }
 
     @Test
-    void readersShareADownloadThatDoesNotBlockOtherQueries() {
-        restartWithCache(storedBytes);
+    void readersShareRequestsThatDoNotBlockOtherQueries() { restartWithCache(2 * storedBytes);
         var resume = new CompletableFuture<Boolean>();
         store.beforeGet =
-                get -> {
-                    if (get.offset() == 0) resume.join();
-                };
+                _ -> resume.join();
         var scans = Stream.of(SCAN, SCAN, SCAN).map(this::start).toList();
         try {
-            // Each scan has two tasks, but the executor has only two threads.
-            TestStreams.waitUntil(() -> node.resources.cacheStats().hits() == 4);
+            TestStreams.waitUntil(() -> node.resources.cacheStats().hits() + node.resources.cacheStats().misses() == 3 * BLOCKS);
             assertThat(run(LogQuery.of("from local"))).hasSize(1);
         } finally {
             resume.complete(true);
         }
 
         scans.forEach(scan -> assertThat(scan.join()).isEqualTo(localScan));
-        assertThat(store.downloads()).doesNotHaveDuplicates().hasSize(BLOCKS);
+        assertThat(store.gets).doesNotHaveDuplicates().hasSize(2 * BLOCKS);
     }
 
     @ParameterizedTest(name = "cache of {0} bytes")
@@ -305,9 +289,7 @@ class SegmentCacheIT {
         Path file = cachedFiles().getFirst();
         Files.write(file, new byte[100]);
 
-        assertFailsNaming(file);
-
-        assertThat(run(LogQuery.of(ROWS))).isEqualTo(localRows);
+assertThat(run(LogQuery.of(ROWS))).isEqualTo(localRows); assertThat(file).doesNotExist();
     }
 
     @Test

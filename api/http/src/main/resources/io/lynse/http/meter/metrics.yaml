@@ -168,11 +168,11 @@ stream-services:
   lynse_segment_cache_limit_bytes: The limit of the segment cache.
   lynse_segment_cache_index_bytes: >-
     The part of the segment cache that [local indexes](../operations/s3.md#queries-over-log-blocks) use.
-  lynse_segment_cache_index_rebuilds_total: Local indexes that were rebuilt with range requests.
-  lynse_segment_cache_hits_total: Chunk reads that found their segment cached.
-  lynse_segment_cache_misses_total: Chunk reads that downloaded their segment.
+  lynse_segment_cache_index_rebuilds_total: Segments whose filters a lookup has fetched.
+  lynse_segment_cache_hits_total: Ranges that were cached, or already requested.
+  lynse_segment_cache_misses_total: Ranges that had to be fetched.
   lynse_segment_cache_bypasses_total: >-
-    Chunks read from the object store without the cache. A high rate means that the cache is too small.
+    Responses that the cache did not store. A high rate means that the cache is too small.
   lynse_segment_cache_evictions_total: Files evicted to make room.
   lynse_segment_cache_requests_total: Requests for segments and their ranges.
   lynse_segment_cache_downloaded_bytes_total: Segment bytes read from the object store.

@@ -1,5 +1,8 @@
 package io.lynse.query.aggregate;
 
+import java.util.stream.Collectors;
+import java.util.HashSet;
+import io.lynse.query.expression.ArrayPath;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -117,7 +120,12 @@ public final class ChunkAggregator {
      */
     public @Nullable Set<String> columns() {
         if (needsOnlyChunkSize) return Set.of();
-        return listsSources() ? Set.of(LogEvent.SOURCE) : null;
+        if (listsSources()) return Set.of(LogEvent.SOURCE); Set<String> fields = selection.reads();
+if (fields == null || aggregation.hasWildcards()) return null;
+fields.addAll(aggregation.reads());
+
+if (fields.contains(LogEvent.RAW)) return null;
+return fields.stream().map(ArrayPath::arrayOf).map(Row::resolveAlias).collect(Collectors.toSet());
     }
 
     /** Returns null unless the query counts all events by unmodified fields. */

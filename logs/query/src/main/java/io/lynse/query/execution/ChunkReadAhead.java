@@ -37,7 +37,8 @@ final class ChunkReadAhead {
     ChunkReadAhead(boolean mayStopEarly, @Nullable Set<String> columns, Predicate<List<EventChunk>> needs) {
         this.needs = needs;
         part = columns == null ? new RemoteChunks.Part.Whole() : new RemoteChunks.Part.Columns(columns);
-        batchChunks = mayStopEarly ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
+        // The first chunks show whether the columns suffice.
+batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
     }
 
     <W> void run(List<ScanTask<W>> tasks, ScanWorkers<W> workers) {

@@ -1,5 +1,7 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.RemoteChunks;
+import java.util.function.Predicate;
 import io.lynse.query.source.StreamSummary;
 import org.jspecify.annotations.Nullable;
 import io.lynse.query.plan.QueryPlan;
@@ -28,6 +30,9 @@ final class FieldProbe {
 
     private static final Comparator<ChunkTree> NEWEST_FIRST = Comparator.comparingLong((ChunkTree node) -> node.extent().lastSequence()).reversed();
 
+/** A hint is not worth more round trips to the object store. */
+private static final int FETCHED_CHUNKS_MAX = 8;
+
 private FieldProbe() {}
 
     /**
@@ -39,19 +44,28 @@ private FieldProbe() {}
         var missing = new HashSet<>(request.names());
         var counts = new FieldCounts(budget);
         long events = 0;
-        int read = 0;
-        while (read < request.chunksMax() && !streams.isEmpty() && !missing.isEmpty()) {
+        int read = 0; int fetched = 0;
+Predicate<EventChunk> addFields = chunk -> {
+    try (ChunkReader reader = chunk.open()) {
+        List<FieldSummary> fields = reader.fieldSummaries();
+        fields.forEach(field -> missing.remove(field.name()));
+        counts.addAll(fields);
+        return true;
+    }
+};
+        while (read < request.chunksMax() && fetched < FETCHED_CHUNKS_MAX && !streams.isEmpty() && !missing.isEmpty()) {
             budget.checkDeadline();
             StreamCursor stream = streams.remove();
 EventChunk chunk = stream.next();
 if (chunk == null) continue;
 read++;
 streams.add(stream);
-            try (ChunkReader reader = chunk.open()) {
-                List<FieldSummary> fields = reader.fieldSummaries();
-                fields.forEach(field -> missing.remove(field.name()));
-                counts.addAll(fields);
-            }
+RemoteChunks remote = chunk.remote();
+// The index still has the fields of deleted events.
+if (remote == null || chunk.segmentKey() == null || !remote.testIndex(chunk, addFields)) {
+    boolean _ = addFields.test(chunk);
+    if (remote != null) fetched++;
+}
             events += chunk.size();
         }
         ValueOutput out =

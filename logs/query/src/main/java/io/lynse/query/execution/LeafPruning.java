@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.lynse.query.source.EventChunk;
 import java.util.List;
 import io.lynse.query.transform.EventSelection;
@@ -19,6 +20,8 @@ import io.lynse.query.source.Pending;
 final class LeafPruning {
     /** A shorter text is probably a common word, which the filters do not rule out. */
     private static final int ID_BYTES_MIN = 16;
+
+private static final int SAMPLE_CHUNKS = 64;
 
     /** A leaf and its remaining chunks. One thread at a time uses it. */
     static final class Listing {
@@ -56,6 +59,9 @@ final class LeafPruning {
     private final EventRange range;
     private final EventSelection selection;
     private final LabelPruning labels;
+
+// The chunks whose filters were fetched, and those of them that remained.
+private long probedChunks; private long remainingChunks;
 
     LeafPruning(EventRange range, EventSelection selection, LabelPruning labels) {
         this.range = range;
@@ -110,15 +116,29 @@ final class LeafPruning {
     private void pruneByFetchedFilters(List<Listing> all, ScanWorkers<?> workers) {
         List<Listing> listings = all.stream().filter(each -> !each.chunks.isEmpty() && each.candidates.equals(ChunkCandidates.ALL)).toList();
         if (listings.isEmpty()) return;
-        boolean hasId = selection.requiredTexts().stream().anyMatch(LeafPruning::resemblesId);
-        if (!hasId && !selection.requiresValue()) return;
-        var filters = new RemoteChunks.Part.Filters(/* onlyIfKept= */ !hasId);
-        workers.forEachStarted(listings, each -> each.prefetch(new RemoteChunks.Part.Directories(filters)));
-        workers.forEachStarted(listings, each -> each.prefetch(filters).map(_ -> pruneByIndex(each)));
-    }
+List<String> words = selection.requiredTexts().stream().map(text -> new String(text, US_ASCII)).filter(text -> text.length() >= ID_BYTES_MIN && !text.contains(" ")).toList();
+if (words.isEmpty() && !selection.requiresValue()) return;
+boolean hasId = words.stream().anyMatch(word -> word.chars().anyMatch(Character::isDigit));
+var filters = new RemoteChunks.Part.Filters(/* onlyIfKept= */ !hasId);
+// Filters cost several requests per chunk, so a sample shows first whether they rule out most chunks.
+int sampled = 0;
+for (long chunks = probedChunks; chunks < SAMPLE_CHUNKS && sampled < listings.size(); ) chunks += listings.get(sampled++).chunks.size();
+probe(listings.subList(0, sampled), filters, workers);
+if (2 * remainingChunks <= probedChunks) probe(listings.subList(sampled, listings.size()), filters, workers);
+}
 
-    private static boolean resemblesId(byte[] text) {
-        for (byte character : text) if (character == ' ') return false;
-        return text.length >= ID_BYTES_MIN;
-    }
+private void probe(List<Listing> listings, RemoteChunks.Part filters, ScanWorkers<?> workers) {
+    workers.forEachStarted(listings, each -> each.prefetch(new RemoteChunks.Part.Directories(filters)));
+    workers.forEachStarted(listings, each -> each.prefetch(filters).map(fetched -> {
+        int before = each.chunks.size();
+        pruneByIndex(each);
+        if (fetched) onProbed(before, each.chunks.size());
+        return each;
+    }));
+}
+
+private synchronized void onProbed(int chunks, int remaining) {
+    probedChunks += chunks;
+    remainingChunks += remaining;
+}
 }

@@ -1,5 +1,6 @@
 package io.lynse.query.transform;
 
+import java.util.Collection;
 import io.lynse.query.expression.Row;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,10 @@ public interface RowTransform {
      */
     Predicate<Row> compile();
 
-    /** Returns false only if the action keeps every row. */
+    /** Returns the fields that the action reads, or null if it can read any field. */
+@Nullable Collection<String> reads();
+
+/** Returns false only if the action keeps every row. */
     default boolean dropsRows() {
         return false;
     }

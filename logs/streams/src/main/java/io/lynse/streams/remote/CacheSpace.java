@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import java.time.Duration;
 import java.util.Comparator;
 import org.slf4j.LoggerFactory;
 import java.util.SequencedSet;
@@ -30,13 +31,12 @@ import java.util.LinkedHashSet;
  * another. With LRU, a lookup in more blocks than have room would never have a hit.
  *
  * <p><i>Data files</i> form a segmented LRU. A file starts on probation, and is protected once a
- * second query needs it. A scan therefore displaces only files on probation. Each query can protect
- * only a small share, because two scans of the same range would otherwise protect all of it.
+ * second query needs it. A scan therefore displaces only files on probation. If the protected space is full, only an idle file yields its place, because two scans of the same range would otherwise replace all protected files.
  */
 final class CacheSpace {
     private static final Logger log = LoggerFactory.getLogger(CacheSpace.class);
     private static final int FILE_HEAP_BYTES = 512;
-    private static final int TRACKED_QUERIES_MAX = 256;
+    static final Duration IDLE_AFTER = Duration.ofMinutes(10);
 
     /** Applies to each kind of file, and bounds their heap. */
     private static final long FILES_MAX = MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_FRAME_CACHE) / FILE_HEAP_BYTES;
@@ -56,7 +56,7 @@ final class CacheSpace {
         Tier tier;
         long bytes;
         long unwrittenBytes;
-        int writer;
+        int writer; long usedAtNanos;
 
         Usage(CacheFile file, long rank, long number, Tier tier) {
             this.file = file;
@@ -72,53 +72,55 @@ final class CacheSpace {
     private final Tier probation = new Tier(new LinkedHashSet<>());
     private final Tier reused = new Tier(new LinkedHashSet<>());
     private final Tier indexes = new Tier(new TreeSet<>(Comparator.comparingLong((Usage each) -> each.rank).thenComparingLong(each -> each.number)));
-    private final LinkedHashMap<Integer, Long> protectedBytesByQuery = new LinkedHashMap<>();
+    private final LongSupplier nanoClock;
     private long lastNumber;
     private long usedBytes;
     private long unwrittenBytes;
     private long evictions;
 
-    CacheSpace(long bytesMax, LongSupplier diskHeadroom) {
+    CacheSpace(long bytesMax, LongSupplier diskHeadroom, LongSupplier nanoClock) { this.nanoClock = nanoClock;
         this.bytesMax = bytesMax;
         this.diskHeadroom = diskHeadroom;
     }
 
     /** Adds a data file, or reserves more space for it. Returns false if there is no room. */
     synchronized boolean growData(CacheFile file, long bytes, int query) {
-        limitReused();
-        if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
-        if (!usages.containsKey(file) && probation.files.size() + reused.files.size() >= FILES_MAX)
-            evict(select(List.of(probation), 1, file));
-        Usage usage = reserve(file, bytes, 0, probation);
-        usage.writer = query;
-        // A file that a scan extends must not take the protected space with it.
-        move(usage, usage.tier.equals(reused) && tryProtect(query, bytes) ? reused : probation);
-        return true;
-    }
+        while (reused.bytes > reusedBytesMax()) move(reused.files.getFirst(), probation);
+    Usage existing = usages.get(file);
+    if (existing != null && existing.tier.equals(reused) && !makeProtectedRoom(bytes)) return false;
+    if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
+    if (existing == null && probation.files.size() + reused.files.size() >= FILES_MAX)
+        evict(select(List.of(probation), 1, file));
+    Usage usage = reserve(file, bytes, 0, probation);
+    usage.writer = query;
+    if (usage.tier.equals(probation)) move(usage, probation);
+    return true;
+}
 
-    /** Records that a query has found its range in a data file. */
-    synchronized void onHit(CacheFile file, int query) {
-        Usage usage = usages.get(file);
-        if (usage == null) return;
-        boolean isReused = usage.tier.equals(reused) || (usage.writer != query && tryProtect(query, usage.bytes));
-        move(usage, isReused ? reused : probation);
-    }
+/** Records that a query has found its range in a data file. */
+synchronized void onHit(CacheFile file, int query) {
+    Usage usage = usages.get(file);
+    if (usage == null) return;
+    usage.usedAtNanos = nanoClock.getAsLong();
+    boolean isReused = usage.tier.equals(reused) || (usage.writer != query && makeProtectedRoom(usage.bytes));
+    move(usage, isReused ? reused : probation);
+}
 
-    private boolean tryProtect(int query, long bytes) {
-        long before = protectedBytesByQuery.getOrDefault(query, 0L);
-        protectedBytesByQuery.putLast(query, before + bytes);
-        if (protectedBytesByQuery.size() > TRACKED_QUERIES_MAX) protectedBytesByQuery.pollFirstEntry();
-        return before < (bytesMax - indexes.bytes) / 4;
+private boolean makeProtectedRoom(long bytes) {
+    while (reused.bytes + bytes > reusedBytesMax() || reused.files.size() >= FILES_MAX / 4 * 3) {
+        if (reused.files.isEmpty() || nanoClock.getAsLong() - reused.files.getFirst().usedAtNanos < IDLE_AFTER.toNanos()) return false;
+        move(reused.files.getFirst(), probation);
     }
+    return true;
+}
 
-    /** Leaves a quarter of the space for data to new files. */
-    private void limitReused() {
-        long available = usedBytes + Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong()) - indexes.bytes;
-        while (reused.bytes > Math.max(0, available / 4 * 3) || reused.files.size() > FILES_MAX / 4 * 3)
-            move(reused.files.getFirst(), probation);
-    }
+/** Leaves a quarter of the space for data to new files. */
+private long reusedBytesMax() {
+    long available = usedBytes + Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong()) - indexes.bytes;
+    return Math.max(0, available / 4 * 3);
+}
 
-    private static void move(Usage usage, Tier to) {
+private static void move(Usage usage, Tier to) {
         usage.tier.files.remove(usage);
         usage.tier.bytes -= usage.bytes;
         usage.tier = to;

@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import java.util.LinkedHashMap;
 import io.lynse.query.source.ScanWait;
 import java.util.function.Supplier;
 import io.lynse.streams.segment.ByteRange;
@@ -27,17 +28,18 @@ import java.util.LinkedHashSet;
  * regardless, so no query waits for the memory of another. Without budget, its response goes only
  * to the waiting readers and to the disk cache.
  *
- * <p>Small requests start first, and large ones leave them a quarter of the budget. Scans therefore
- * do not delay lookups.
+ * <p>Queries take turns. Requests for data leave a quarter of the budget to those for indexes, so scans do not delay lookups.
  */
 final class FetchQueue {
-    private static final int SMALL_BYTES_MAX = 128 << 10;
+    /** @param query the {@link Requester#id} */
+record Request(ByteRange range, RangeKind kind, int query, Supplier<RangeBuffer> download) {}
+
 
     /** One request. The monitor of the queue guards the mutable fields. */
     static final class Fetch {
         private final Object object;
         private final ByteRange range;
-        private final Supplier<RangeBuffer> download;
+        private final Request request;
 
         /** Null once the fetch is dropped, so that a lease retains no unbudgeted bytes. */
         private @Nullable CompletableFuture<RangeBuffer> response = new CompletableFuture<>();
@@ -46,10 +48,9 @@ final class FetchQueue {
         private boolean isRunning;
         private boolean isBudgeted;
 
-        private Fetch(Object object, ByteRange range, Supplier<RangeBuffer> download) {
+        private Fetch(Object object, Request request) {
             this.object = object;
-            this.range = range;
-            this.download = download;
+            this.request = request; range = request.range;
         }
     }
 
@@ -58,8 +59,11 @@ final class FetchQueue {
     private final MemoryAccount memory;
     private final Map<Object, List<Fetch>> byObject = new HashMap<>();
     private final SequencedSet<Fetch> awaited = new LinkedHashSet<>();
-    private final SequencedSet<Fetch> small = new LinkedHashSet<>();
-    private final SequencedSet<Fetch> large = new LinkedHashSet<>();
+    
+
+/** The read-ahead of each query that has not started, in the order of the turns. */
+private final LinkedHashMap<Integer, SequencedSet<Fetch>> queued = new LinkedHashMap<>();
+
     private int running;
 
     FetchQueue(Executor threads, int runningMax, MemoryAccount memory) {
@@ -79,12 +83,12 @@ final class FetchQueue {
     }
 
     /** Queues a request, unless another includes its range. The caller must {@link #release} it. */
-    synchronized Fetch add(Object object, ByteRange range, Supplier<RangeBuffer> download) {
-        Fetch fetch = join(object, range);
+    synchronized Fetch add(Object object, Request request) {
+        Fetch fetch = join(object, request.range);
         if (fetch != null) return fetch;
-        fetch = new Fetch(object, range, download);
+        fetch = new Fetch(object, request);
         byObject.computeIfAbsent(object, _ -> new ArrayList<>()).add(fetch);
-        (range.bytes() <= SMALL_BYTES_MAX ? small : large).add(fetch);
+        queued.computeIfAbsent(request.query, _ -> new LinkedHashSet<>()).add(fetch);
         dispatch();
         return fetch;
     }
@@ -105,16 +109,16 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
 }
 
     /** Sends a request that is shared with no other reader, and waits for the response. */
-    RangeBuffer fetchAlone(ByteRange range, Supplier<RangeBuffer> download) {
-        return fetch(new Object(), range, download);
+    RangeBuffer fetchAlone(Request request) {
+        return fetch(new Object(), request);
     }
 
     /** Sends or joins a request, and waits for the response. */
-    RangeBuffer fetch(Object object, ByteRange range, Supplier<RangeBuffer> download) {
+    RangeBuffer fetch(Object object, Request request) {
         Fetch fetch;
         Future<RangeBuffer> response;
         synchronized (this) {
-            fetch = add(object, range, download);
+            fetch = add(object, request);
             response = expedite(fetch);
         }
         try {
@@ -126,7 +130,7 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
 
     private synchronized @Nullable Future<RangeBuffer> expedite(Fetch fetch) {
         Future<RangeBuffer> response = fetch.response;
-        if (small.remove(fetch) || large.remove(fetch)) {
+        if (removeQueued(fetch)) {
             awaited.add(fetch);
             dispatch();
         }
@@ -158,20 +162,40 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
     }
 
     private void dequeue(Fetch fetch) {
-        if (!small.remove(fetch) && !large.remove(fetch)) awaited.remove(fetch);
-    }
+        if (!removeQueued(fetch)) awaited.remove(fetch);
+}
 
-    private void dispatch() {
-        while (running < runningMax) {
-            SequencedSet<Fetch> queue = !awaited.isEmpty() ? awaited : !small.isEmpty() ? small : large;
-            if (queue.isEmpty()) return;
-            Fetch next = queue.getFirst();
-            int bytes = next.range.bytes();
-            next.isBudgeted = (bytes <= SMALL_BYTES_MAX || memory.usedBytes() + bytes <= memory.bytesMax() / 4 * 3) && memory.tryReserve(bytes);
-            if (!next.isBudgeted && awaited.isEmpty()) return;
-            start(next);
-        }
+/** Also ends the turn of the fetch's query. */
+private boolean removeQueued(Fetch fetch) {
+    SequencedSet<Fetch> ofQuery = queued.get(fetch.request.query);
+    if (ofQuery == null || !ofQuery.remove(fetch)) return false;
+    if (ofQuery.isEmpty()) queued.remove(fetch.request.query);
+    else queued.putLast(fetch.request.query, ofQuery);
+    return true;
+}
+
+private void dispatch() {
+    while (running < runningMax) {
+        Fetch next = admitNext();
+        if (next == null) return;
+        start(next);
     }
+}
+
+private @Nullable Fetch admitNext() {
+    if (!awaited.isEmpty()) {
+        tryReserve(awaited.getFirst());
+        return awaited.getFirst();
+    }
+    for (SequencedSet<Fetch> ofQuery : queued.values()) if (tryReserve(ofQuery.getFirst())) return ofQuery.getFirst();
+    return null;
+}
+
+private boolean tryReserve(Fetch fetch) {
+    int bytes = fetch.range.bytes();
+    fetch.isBudgeted = (fetch.request.kind == RangeKind.INDEX || memory.usedBytes() + bytes <= memory.bytesMax() / 4 * 3) && memory.tryReserve(bytes);
+    return fetch.isBudgeted;
+}
 
     private void start(Fetch fetch) {
         CompletableFuture<RangeBuffer> response = Objects.requireNonNull(fetch.response);
@@ -193,7 +217,7 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
     private void run(Fetch fetch, CompletableFuture<RangeBuffer> response) {
         RangeBuffer bytes;
         try {
-            bytes = fetch.download.get();
+            bytes = fetch.request.download.get();
         } catch (RuntimeException | Error failure) {
             onEnded(fetch, /* failed= */ true);
             response.completeExceptionally(failure);

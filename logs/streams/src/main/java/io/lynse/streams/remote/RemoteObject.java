@@ -86,7 +86,7 @@ public final class RemoteObject {
         cache.misses.add(missing.size());
         for (ByteRange request : RangeRequests.coalesce(missing, kind.gapBytesMax)) {
             List<ByteRange> kept = RangeRequests.coalesce(missing.stream().filter(request::contains).toList(), 0);
-            fetches.add(cache.fetches.add(this, request, () -> download(request, kept, kind, requester)));
+            fetches.add(cache.fetches.add(this, request(request, kept, kind)));
         }
         var closed = new AtomicBoolean(fetches.isEmpty());
         return Pending.of(() -> awaitAll(fetches), () -> {
@@ -120,10 +120,15 @@ public final class RemoteObject {
     /** @param mayShare whether the response to another reader's request suffices */
     RangeBuffer fetch(ByteRange range, RangeKind kind, boolean mayShare) {
         cache.misses.increment();
-        Requester requester = Requester.current();
-        Supplier<RangeBuffer> download = () -> download(range, List.of(range), kind, requester);
-        return mayShare ? cache.fetches.fetch(this, range, download) : cache.fetches.fetchAlone(range, download);
-    }
+        FetchQueue.Request request = request(range, List.of(range), kind);
+return mayShare ? cache.fetches.fetch(this, request) : cache.fetches.fetchAlone(request);
+}
+
+/** @param kept the parts of the range to cache */
+private FetchQueue.Request request(ByteRange range, List<ByteRange> kept, RangeKind kind) {
+    Requester requester = Requester.current();
+    return new FetchQueue.Request(range, kind, requester.id(), () -> download(range, kept, kind, requester));
+}
 
     private RangeBuffer download(ByteRange request, List<ByteRange> kept, RangeKind kind, Requester requester) {
         RangeBuffer response = cache.downloads.read(key, request, requester.control());

@@ -104,7 +104,7 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         if (bytesMax < 0)
             throw new IllegalArgumentException("the cache size must not be negative: " + bytesMax);
         downloads = new SegmentDownloads(store);
-        space = new CacheSpace(store == null ? 0 : bytesMax, diskHeadroom);
+        space = new CacheSpace(store == null ? 0 : bytesMax, diskHeadroom, System::nanoTime);
         fetches = new FetchQueue(threads, PARALLEL_RANGES, MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD)); this.directory = directory;
         cleaned = store == null;
     }

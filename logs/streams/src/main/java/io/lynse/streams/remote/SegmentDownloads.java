@@ -54,12 +54,12 @@ final class SegmentDownloads {
     RangeBuffer read(String key, ByteRange range, QueryControl control) {
     var bytes = ByteBuffer.allocate(range.bytes());
     limit.run(() -> {
-        try (InputStream in = countRequest(key).get(key, range.offset(), range.bytes())) {
+        ObjectStore counted = countRequest(key); control.addStoreReads(new StoreReads(1, 0)); try (InputStream in = counted.get(key, range.offset(), range.bytes())) {
             transfer(key, in, range.bytes(), bytes::put);
         } catch (IOException | ObjectStoreException failure) {
             throw failed(key, failure);
         } finally {
-            control.addStoreReads(new StoreReads(1, bytes.position()));
+            control.addStoreReads(new StoreReads(0, bytes.position()));
         }
     });
     return new RangeBuffer(range, bytes.array());

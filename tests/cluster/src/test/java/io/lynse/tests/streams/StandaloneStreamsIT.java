@@ -278,7 +278,7 @@ class StandaloneStreamsIT {
 
             assertThat(new NumberedEvents(node.api(), "idle").query("fields _raw").text())
                     .contains("old");
-            assertThat(node.metric("lynse_segment_cache_misses_total")).isEqualTo(1);
+            assertThat(node.metric("lynse_segment_cache_misses_total")).as("the index and the chunk").isEqualTo(2);
         }
     }
 }
