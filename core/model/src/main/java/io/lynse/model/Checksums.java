@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /** The checksum of the stored formats, and the cryptographic hash. */
@@ -29,6 +30,13 @@ public final class Checksums {
     public static String crc32cHex(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().toHexDigits(crc32c(bytes, 0, bytes.length));
+    }
+
+    /** Returns the CRC-32, which identifies the files of a checkpoint. */
+    public static int crc32(byte[] bytes) {
+        var crc = new CRC32();
+        crc.update(bytes);
+        return (int) crc.getValue();
     }
 
     /** Returns a new SHA-256 digest. */

@@ -10,6 +10,7 @@ import io.lynse.storage.dataset.Erasure;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.block.StreamView;
+import io.lynse.streams.commit.BlockFile;
 import io.lynse.streams.commit.SavedIds;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
@@ -142,7 +143,11 @@ final class StreamCommits implements DatasetFiles {
                             logLayout ? contentIds.flushTail(directory, written) : contentIds,
                             view.erasureLsn(),
                             logLayout,
-                            blockSummaries);
+                            blockSummaries,
+                            blockSummaries
+                                    ? BlockFile.save(
+                                            streams, reusableBlockFiles(), directory, written)
+                                    : List.of());
             prepared = new Revision(StreamCommit.prepare(directory, manifest), view.revision());
         } finally {
             written.forEach(directory::release);
@@ -155,6 +160,11 @@ final class StreamCommits implements DatasetFiles {
         return current == null || rewriting
                 ? SavedIds.EMPTY
                 : window.apply(current.commit.manifest());
+    }
+
+    private List<BlockFile> reusableBlockFiles() {
+        Revision current = last;
+        return current == null || rewriting ? List.of() : current.commit.manifest().blockFiles();
     }
 
     @Override
@@ -292,8 +302,8 @@ final class StreamCommits implements DatasetFiles {
     }
 
     /**
-     * Reads the last manifest and its id files. If one is corrupt, the next checkpoint replaces
-     * all.
+     * Reads the last manifest, its id files and its block files. If one is corrupt, the next
+     * checkpoint replaces all.
      *
      * @return whether it was read and is intact
      */
@@ -313,7 +323,7 @@ final class StreamCommits implements DatasetFiles {
         }
         log.atError()
                 .addKeyValue("path", directory.path())
-                .log("the stream manifest or an id file is corrupt; writing new ones");
+                .log("the stream manifest or one of its files is corrupt; writing new ones");
         rewriteManifest = true;
         return false;
     }

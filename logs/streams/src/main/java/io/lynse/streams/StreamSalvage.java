@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DirectoryLayout;
+import io.lynse.streams.commit.BlockFile;
 import io.lynse.streams.commit.SavedIds;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
@@ -51,6 +52,11 @@ public final class StreamSalvage {
         return path.startsWith(DIRECTORY) && path.endsWith(SavedIds.FILE_SUFFIX);
     }
 
+    /** Returns whether a file of a checkpoint describes only some remote blocks. */
+    public static boolean isBlockFile(String path) {
+        return path.startsWith(DIRECTORY) && path.endsWith(BlockFile.FILE_SUFFIX);
+    }
+
     /** Returns whether a checkpoint's file belongs to the log streams. */
     public static boolean isStreamFile(String path) {
         return path.startsWith(DIRECTORY);
@@ -65,6 +71,9 @@ public final class StreamSalvage {
             discardedIds = lostPaths.stream().anyMatch(StreamSalvage::isIdFile);
             if (discardedIds)
                 losses.add("the ids of recent log events; a resent event can be stored twice");
+            for (BlockFile file : manifest.blockFiles()) {
+                if (file.blocks().isEmpty()) losses.add(describe(file));
+            }
             var streams = new ArrayList<ListedStream>();
             for (ListedStream stream : manifest.streams()) {
                 List<ListedBlock> blocks =
@@ -92,7 +101,9 @@ public final class StreamSalvage {
                                     SavedIds.EMPTY,
                                     manifest.erasureLsn(),
                                     manifest.logLayout(),
-                                    manifest.blockSummaries()))
+                                    manifest.blockSummaries(),
+                                    // The next commit moves the remote blocks to new files.
+                                    List.of()))
                     .finish();
             return losses;
         }
@@ -144,5 +155,14 @@ public final class StreamSalvage {
                         Instant.EPOCH.plusNanos(segment.minTimeNanos()),
                         Instant.EPOCH.plusNanos(segment.maxTimeNanos()),
                         name);
+    }
+
+    private static String describe(BlockFile file) {
+        return "%s log events from %s to %s (%s)"
+                .formatted(
+                        file.events(),
+                        Instant.EPOCH.plusNanos(file.minTimeNanos()),
+                        Instant.EPOCH.plusNanos(file.maxTimeNanos()),
+                        file.fileName());
     }
 }

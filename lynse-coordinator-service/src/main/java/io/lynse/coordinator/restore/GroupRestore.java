@@ -241,7 +241,11 @@ final class GroupRestore {
         if (report == null
                 || !member.is(report.nodeId())
                 || !report.lastLsn().equals(manifest.lsn())) return;
-        long bytes = manifest.files().stream().mapToLong(each -> each.file().bytes()).sum();
+        long bytes =
+                manifest.files().stream()
+                        .filter(each -> !each.file().isBlockList())
+                        .mapToLong(each -> each.file().bytes())
+                        .sum();
         update(RestorePhase.PROMOTING, bytes, bytes, "");
         // The new epoch must exceed that of every restored entry, and that of the manifest, so that
         // the next upload becomes the restore point.

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 
 /**
  * What remains of a manifest without some of its objects. A lost log segment takes only its events
- * with it, and an id file only ids. Any other file takes its whole directory: a collection, the log
- * streams or the log. If ids are discarded, so are the unflushed writes to the log streams.
+ * with it, an id file only ids, a block file only its blocks, and a block list nothing. Any other
+ * file takes its whole directory: a collection, the log streams or the log. If ids are discarded,
+ * so are the unflushed writes to the log streams.
  */
 final class ManifestSalvage {
     private static final String LOG = DirectoryLayout.LOG + "/";
@@ -37,11 +38,13 @@ final class ManifestSalvage {
         this.manifest = manifest;
         this.lostKeys = Set.copyOf(lostKeys);
         for (ManifestFile file : manifest.files()) {
+            if (file.file().isBlockList()) continue;
             if (!lostKeys.contains(file.key()) && !corruptFiles.contains(file)) continue;
             String path = file.file().path();
             lostPaths.add(path);
-            if (!StreamSalvage.isSegment(path) && !StreamSalvage.isIdFile(path))
-                lostDirectories.add(directory(path));
+            if (!StreamSalvage.isSegment(path)
+                    && !StreamSalvage.isIdFile(path)
+                    && !StreamSalvage.isBlockFile(path)) lostDirectories.add(directory(path));
         }
     }
 
@@ -52,6 +55,7 @@ final class ManifestSalvage {
     /** Returns the files to stage. */
     List<ManifestFile> files() {
         return manifest.files().stream()
+                .filter(each -> !each.file().isBlockList())
                 .filter(
                         each ->
                                 !lostPaths.contains(each.file().path())
@@ -83,6 +87,11 @@ final class ManifestSalvage {
         try {
             var streams = new StreamSalvage(lostPaths, lostKeys, lostBlocks);
             var losses = new ArrayList<>(streams.run(staged.files()));
+            for (ManifestFile list : manifest.unreadLists())
+                losses.add(
+                        "the block list "
+                                + list.key()
+                                + "; its log blocks were restored without verification");
             Set<CollectionId> truncated =
                     streams.hasDiscardedIds() ? Set.of(StoredCollection.RESERVED_ID) : Set.of();
             losses.addAll(

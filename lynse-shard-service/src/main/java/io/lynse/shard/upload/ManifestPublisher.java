@@ -1,5 +1,7 @@
 package io.lynse.shard.upload;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.ParallelTransfers;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +64,8 @@ final class ManifestPublisher {
     private final UploadSource source;
     private final UploadTarget target;
     private final SpaceReclaimer reclaimer;
+    private final LossCheck lossCheck;
+    private ManifestBlocks blocks = ManifestBlocks.NONE;
     private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
     private @Nullable String aheadKey;
     private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
@@ -78,6 +83,7 @@ final class ManifestPublisher {
         this.source = source;
         this.target = target;
         reclaimer = new SpaceReclaimer(store, source, grace);
+        lossCheck = new LossCheck(store);
     }
 
     /** Returns the target with its upload epoch, once publishing is allowed. Thread-safe. */
@@ -122,6 +128,12 @@ final class ManifestPublisher {
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
             requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
         }
+        if (known != null && found.isPresent())
+            plan =
+                    known.lost(
+                            found.get().unreadLists().stream()
+                                    .map(ManifestFile::key)
+                                    .collect(Collectors.toSet()));
         if (known == null) {
             Epoch epoch =
                     target.needsEpoch()
@@ -208,8 +220,7 @@ final class ManifestPublisher {
     }
 
     /**
-     * Returns whether the store has lost a part of the restore point that an upload can replace. It
-     * only lists keys.
+     * Returns whether the store has lost a part of the restore point that an upload can replace.
      */
     boolean needsRepair() {
         StoredManifest manifest = restorePoint;
@@ -221,7 +232,7 @@ final class ManifestPublisher {
     }
 
     private Set<String> findLosses(StoredManifest manifest) {
-        List<LostObject> lost = LostObjects.findWithCorrupt(store, manifest);
+        List<LostObject> lost = lossCheck.run(manifest);
         missingObjects = lost.size();
         losses =
                 lost.isEmpty()
@@ -272,7 +283,10 @@ final class ManifestPublisher {
             boolean deleted =
                     reclaimer.onUploadFailed(
                             confirmedTarget().orElseThrow(), planned, requireWriter);
-            if (deleted && restorePoint != null) findLosses(restorePoint);
+            if (deleted && restorePoint != null) {
+                lossCheck.reset();
+                findLosses(restorePoint);
+            }
             return failed;
         } catch (ObjectStoreException | LynseException refused) {
             return new ObjectStoreException(
@@ -297,6 +311,7 @@ final class ManifestPublisher {
         Lsn erased = source.erasedLsn();
         try (CheckpointLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
+            blocks = blocks.next(inventory, allowsBlockLists());
             manifest =
                     uploadFiles(lease, erased, corrupt)
                             .omitting(corrupt)
@@ -304,9 +319,7 @@ final class ManifestPublisher {
                                     lease.lsn(),
                                     completeUntil,
                                     inventory.lastSequence(),
-                                    inventory.blocks().stream()
-                                            .map(ManifestPublisher::block)
-                                            .toList())
+                                    blocks.inline())
                             .withCompression(source.allows(FormatLevel.MANY_COLLECTIONS));
         }
         // The upload may have taken long, so corruption may have been found in the meantime.
@@ -315,11 +328,19 @@ final class ManifestPublisher {
         requireNoLaterClaim();
         source.requireTarget(target);
         store.put(manifest.key(), manifest.encode());
+        manifest = manifest.withListedBlocks(blocks.listed(), List.of());
         restorePoint = manifest;
         omittedKeys = corrupt;
-        if (check || !corrupt.isEmpty() || !losses.isEmpty()) findLosses(manifest);
+        if (check || !corrupt.isEmpty() || !losses.isEmpty())
+            plan = plan().lost(findLosses(manifest));
         uploadsUntilCheck = (check ? UPLOADS_PER_CHECK : uploadsUntilCheck) - 1;
         return manifest;
+    }
+
+    /** A restarted member may not know the cluster's level yet, but a stored list proves it. */
+    private boolean allowsBlockLists() {
+        return source.allows(FormatLevel.BLOCK_SUMMARIES)
+                || (restorePoint != null && !restorePoint.blockLists().isEmpty());
     }
 
     /** See {@link EpochHandover}. On a standalone node, {@link #claimEpoch} has this effect. */
@@ -368,11 +389,14 @@ final class ManifestPublisher {
     private UploadPlan uploadFiles(CheckpointLease lease, Lsn erased, Set<String> corrupt) {
         Map<CheckpointFileInfo, Integer> indexes = LeasedObject.indexes(lease);
         corruptSegments.retainAll(indexes.keySet());
+        Map<CheckpointFileInfo, ByteString> lists = blocks.lists();
+        var files = new LinkedHashSet<>(indexes.keySet());
+        files.addAll(lists.keySet());
         // A stored pack already prevents a rollback.
         boolean packs =
                 source.allows(FormatLevel.PACKS)
                         || (restorePoint != null && restorePoint.hasPacks());
-        if (packs) inherit(indexes.keySet());
+        if (packs) inherit(files);
         PackPolicy policy =
                 packs
                         ? new PackPolicy(
@@ -382,10 +406,17 @@ final class ManifestPublisher {
                                                 : kind(file))
                         : PackPolicy.NO_PACKS;
         Predicate<PlannedObject> upload =
-                object -> upload(object, new LeasedObject(lease, indexes, object));
+                object -> {
+                    source.requireTarget(target);
+                    ByteString list = lists.get(object.files().getFirst());
+                    if (list == null)
+                        return upload(object, new LeasedObject(lease, indexes, object));
+                    store.put(object.key(), list.toByteArray());
+                    return true;
+                };
         // A pack with a corrupt segment is planned again without that segment.
         do {
-            plan = plan().next(List.copyOf(indexes.keySet()), policy, erased);
+            plan = plan().next(List.copyOf(files), policy, erased);
             uploadMissing(object -> !object.isCatalog(), upload);
         } while (plan().missing().stream().anyMatch(object -> object.files().size() > 1));
         uploadMissing(PlannedObject::isCatalog, upload);
@@ -408,7 +439,6 @@ final class ManifestPublisher {
 
     /** Returns false if a corrupt log segment prevents the upload. Runs on several threads. */
     private boolean upload(PlannedObject object, LeasedObject content) {
-        source.requireTarget(target);
         try {
             store.put(object.key(), object.bytes(), content);
             return true;
@@ -416,7 +446,7 @@ final class ManifestPublisher {
             CheckpointFileInfo corrupt = content.corruptFile().orElse(null);
             CheckpointFileInfo segment =
                     corrupt != null && StreamSalvage.isSegment(corrupt.path()) ? corrupt : null;
-            // A scrub replaces the stream manifest and the id files from memory.
+            // A scrub replaces the stream manifest, its id files and its block files from memory.
             if (corrupt != null && segment == null && StreamSalvage.isStreamFile(corrupt.path()))
                 source.requestScrub();
             // With an in-sync replica, a failover follows the scrub, and the next primary

@@ -5,6 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.text.Quantities;
@@ -151,6 +152,8 @@ public final class BackupCatalog {
     /** Publishes a backup with a single PUT. Its referenced objects must already be stored. */
     public BackupReport publish(StoredBackup backup) {
         requireUnused(backup.name());
+        // A backup with unknown blocks would stop every sweep.
+        backup.manifests().forEach(StoredManifest::requireAllBlocks);
         store.put(backup.key(), backup.encode());
         BackupSummary summary = BackupSummary.of(backup);
         return BackupReport.of(

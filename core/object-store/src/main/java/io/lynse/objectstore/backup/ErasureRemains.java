@@ -12,10 +12,8 @@ import io.lynse.objectstore.store.ObjectStoreException;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -44,7 +42,7 @@ public record ErasureRemains(long objects, List<String> backups) {
         var keys = new HashSet<String>();
         entries.forEach((group, lsn) -> keys.addAll(earlierFiles(store, cluster, group, lsn)));
         var backups = new ArrayList<String>();
-        for (String owner : withSources(reader, cluster)) {
+        for (String owner : reader.withSources(cluster)) {
             for (String name : reader.backupNames(owner)) {
                 List<StoredManifest> manifests =
                         reader.backup(owner, name).map(StoredBackup::manifests).orElse(List.of());
@@ -62,15 +60,6 @@ public record ErasureRemains(long objects, List<String> backups) {
             }
         }
         return new ErasureRemains(keys.size(), backups);
-    }
-
-    /** Returns a cluster, and the clusters that it was restored from. */
-    private static Set<String> withSources(BucketReader reader, String cluster) {
-        var clusters = new LinkedHashSet<String>();
-        Optional<String> next = Optional.of(cluster);
-        while (next.isPresent() && clusters.add(next.get()))
-            next = reader.restorePlan(next.get()).map(plan -> plan.source().cluster());
-        return clusters;
     }
 
     /**

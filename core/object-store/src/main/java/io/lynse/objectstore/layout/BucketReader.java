@@ -1,5 +1,6 @@
 package io.lynse.objectstore.layout;
 
+import io.lynse.files.ParallelTransfers;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
@@ -9,6 +10,8 @@ import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketKey.RestorePlanKey;
 import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
 import io.lynse.objectstore.layout.StoredManifest.ChecksummedRange;
+import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -24,10 +27,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,7 +179,7 @@ public final class BucketReader {
         StoredManifest manifest = manifest(key);
         if (onSkipped != null) {
             manifest.files().stream()
-                    .filter(StoredManifest.ManifestFile::isCatalog)
+                    .filter(ManifestFile::isCatalog)
                     .forEach(catalog -> verify(catalog.object()));
         }
         return manifest;
@@ -205,12 +211,41 @@ public final class BucketReader {
     }
 
     /**
-     * Reads the manifest with the given key.
+     * Reads the manifest with the given key, and its block lists. A lost list stays among the
+     * {@link StoredManifest#unreadLists}. It is no error here, because many manifests share it, and
+     * a restore can do without it.
      *
      * @throws ObjectStoreException MISSING if the manifest does not exist
      */
     public StoredManifest manifest(String key) {
-        return read(key, StoredManifest::decode, StoredManifest::key);
+        StoredManifest stored = read(key, StoredManifest::decode, StoredManifest::key);
+        if (stored.unreadLists().isEmpty()) return stored;
+        var listed = new ConcurrentLinkedQueue<ManifestBlock>();
+        List<ManifestFile> lost = readBlockLists(stored.unreadLists(), listed::addAll);
+        return stored.withListedBlocks(listed, lost);
+    }
+
+    /**
+     * Reads block lists in parallel, and returns those that are missing or corrupt.
+     *
+     * @param blocks receives the content of each intact list, on several threads
+     */
+    public List<ManifestFile> readBlockLists(
+            List<ManifestFile> lists, Consumer<List<ManifestBlock>> blocks) {
+        Set<ManifestFile> lost = ConcurrentHashMap.newKeySet();
+        ParallelTransfers.forEach(
+                lists,
+                list ->
+                        ifReadable(() -> Optional.of(blockList(list)))
+                                .ifPresentOrElse(blocks, () -> lost.add(list)));
+        return lists.stream().filter(lost::contains).toList();
+    }
+
+    private List<ManifestBlock> blockList(ManifestFile list) {
+        byte[] bytes = download(list.key());
+        if (!BlockList.describe(bytes).equals(list.file()))
+            throw corrupt(list.key(), "checksum mismatch");
+        return ObjectCodec.decodeBlockList(bytes, store.locate(list.key()));
     }
 
     /**
@@ -355,6 +390,15 @@ public final class BucketReader {
                 .flatMap(backup -> backup.manifests().stream());
     }
 
+    /** Returns a cluster, and the clusters that it was restored from. */
+    public Set<String> withSources(String cluster) {
+        var clusters = new LinkedHashSet<String>();
+        Optional<String> next = Optional.of(cluster);
+        while (next.isPresent() && clusters.add(next.get()))
+            next = restorePlan(next.get()).map(plan -> plan.source().cluster());
+        return clusters;
+    }
+
     public Optional<StoredRestorePlan> restorePlan(String cluster) {
         return readIfExists(
                 BucketLayout.restorePlan(cluster),
@@ -446,16 +490,18 @@ public final class BucketReader {
 
     private <T> T read(
             String key, BiFunction<byte[], String, T> decode, Function<T, String> keyOf) {
-        byte[] bytes;
-        try (InputStream in = store.get(key, 0)) {
-            bytes = in.readNBytes(OBJECT_BYTES_MAX);
-        } catch (IOException failure) {
-            throw unavailable(key, failure);
-        }
-        T decoded = decode.apply(bytes, store.locate(key));
+        T decoded = decode.apply(download(key), store.locate(key));
         String expected = keyOf.apply(decoded);
         if (!expected.equals(key)) throw corrupt(key, "it was written as " + expected);
         return decoded;
+    }
+
+    private byte[] download(String key) {
+        try (InputStream in = store.get(key, 0)) {
+            return in.readNBytes(OBJECT_BYTES_MAX);
+        } catch (IOException failure) {
+            throw unavailable(key, failure);
+        }
     }
 
     private ObjectStoreException corrupt(String key, String reason) {

@@ -61,6 +61,11 @@ public final class LostObjects {
             ManifestFile first = files.getFirst();
             String others = files.size() == 1 ? "" : " and " + (files.size() - 1) + " more";
             finder.check(first.object(), "the file " + first.file().path() + others)
+                    .or(
+                            () ->
+                                    manifest.unreadLists().contains(first)
+                                            ? Optional.of(finder.unreadable(first))
+                                            : Optional.empty())
                     .ifPresent(lost::add);
         }
         return lost;
@@ -87,6 +92,12 @@ public final class LostObjects {
                                     + " is corrupt (if it was replaced, repeat `lynse backup"
                                     + " verify`)"));
         return lost;
+    }
+
+    private LostObject unreadable(ManifestFile list) {
+        return new LostObject(
+                list.key(),
+                "the object " + store.locate(list.key()) + " with a list of log blocks is corrupt");
     }
 
     private Optional<LostObject> check(ReferencedObject object, String contents) {

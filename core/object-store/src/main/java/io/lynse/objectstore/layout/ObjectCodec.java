@@ -47,6 +47,8 @@ import java.util.zip.InflaterInputStream;
  * <pre>
  * object   = magic:8 version:4 body crc32c:4       the checksum covers all bytes before it
  * manifest = cluster:text group:text epoch serial lsn completeUntil lastSequence [file] [block]
+ *            [index of an unread block list:4]     from version 4 on
+ * list     = [block]
  * file     = path:text bytes checksummedBytes crc32:4 key:text
  *            offset objectBytes                    from version 2 on, which has packs
  * block    = stream:text firstSequence [segment]
@@ -56,11 +58,13 @@ import java.util.zip.InflaterInputStream;
  * plan     = cluster:text created (backup object):bytes
  * </pre>
  *
- * In version 3 of a manifest and version 2 of an image, the body is one zlib stream. Embedded
- * objects have their own magic and version, so each format can change independently.
+ * From version 3 of a manifest, from version 2 of an image, and in a block list, the body is one
+ * zlib stream. Embedded objects have their own magic and version, so each format can change
+ * independently.
  */
 final class ObjectCodec {
     private static final String MANIFEST = "LYNSEMAN";
+    private static final String BLOCK_LIST = "LYNSEBLK";
     private static final String IMAGE = "LYNSEIMG";
     private static final String BACKUP = "LYNSEBAK";
     private static final String RESTORE_PLAN = "LYNSERST";
@@ -68,6 +72,7 @@ final class ObjectCodec {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_PACKS = 2;
     private static final int VERSION_COMPRESSED_MANIFEST = 3;
+    private static final int VERSION_WITH_BLOCK_LISTS = 4;
     private static final int VERSION_COMPRESSED_IMAGE = 2;
     private static final int HEADER_BYTES = MAGIC_BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -89,7 +94,21 @@ final class ObjectCodec {
         out.int64(manifest.lastSequence());
         out.list(manifest.files(), file -> write(file, version >= VERSION_WITH_PACKS, out));
         out.list(manifest.blocks(), block -> write(block, out));
+        if (version >= VERSION_WITH_BLOCK_LISTS) {
+            List<ManifestFile> lists = manifest.blockLists();
+            out.list(manifest.unreadLists(), list -> out.int32(lists.indexOf(list)));
+        }
         return out.finish();
+    }
+
+    static byte[] encodeBlockList(List<ManifestBlock> blocks) {
+        var out = new ObjectOutput(BLOCK_LIST, VERSION);
+        out.list(blocks, block -> write(block, out));
+        return out.finish();
+    }
+
+    static List<ManifestBlock> decodeBlockList(byte[] bytes, String location) {
+        return decode(BLOCK_LIST, bytes, location, in -> list(in, () -> block(in)));
     }
 
     private static void write(ManifestFile file, boolean packs, ObjectOutput out) {
@@ -117,29 +136,34 @@ final class ObjectCodec {
     }
 
     private static int versionOf(StoredManifest manifest) {
+        if (!manifest.blockLists().isEmpty()) return VERSION_WITH_BLOCK_LISTS;
         if (manifest.compressed()) return VERSION_COMPRESSED_MANIFEST;
         return manifest.hasPacks() ? VERSION_WITH_PACKS : VERSION;
     }
 
     static StoredManifest decodeManifest(byte[] bytes, String location) {
+        return decode(MANIFEST, bytes, location, in -> manifest(in, version(bytes)));
+    }
+
+    private static StoredManifest manifest(ByteBuffer in, int version) {
         // The files of a pack share one string.
         var keys = new HashMap<String, String>();
-        return decode(
-                MANIFEST,
-                bytes,
-                location,
-                in ->
-                        new StoredManifest(
-                                text(in),
-                                new ShardGroupId(text(in)),
-                                new Epoch(in.getLong()),
-                                in.getLong(),
-                                new Lsn(in.getLong()),
-                                time(in),
-                                in.getLong(),
-                                list(in, () -> file(in, version(bytes), keys)),
-                                list(in, () -> block(in)),
-                                version(bytes) == VERSION_COMPRESSED_MANIFEST));
+        var manifest =
+                new StoredManifest(
+                        text(in),
+                        new ShardGroupId(text(in)),
+                        new Epoch(in.getLong()),
+                        in.getLong(),
+                        new Lsn(in.getLong()),
+                        time(in),
+                        in.getLong(),
+                        list(in, () -> file(in, version, keys)),
+                        list(in, () -> block(in)),
+                        version >= VERSION_COMPRESSED_MANIFEST,
+                        List.of());
+        if (version < VERSION_WITH_BLOCK_LISTS) return manifest;
+        List<ManifestFile> lists = manifest.blockLists();
+        return manifest.withListedBlocks(List.of(), list(in, () -> lists.get(in.getInt())));
     }
 
     private static ManifestFile file(ByteBuffer in, int version, Map<String, String> keys) {
@@ -252,7 +276,7 @@ final class ObjectCodec {
         int version = version(bytes);
         int supported =
                 switch (magic) {
-                    case MANIFEST -> VERSION_COMPRESSED_MANIFEST;
+                    case MANIFEST -> VERSION_WITH_BLOCK_LISTS;
                     case IMAGE -> VERSION_COMPRESSED_IMAGE;
                     default -> VERSION;
                 };
@@ -272,7 +296,10 @@ final class ObjectCodec {
             return decoded;
         } catch (BufferUnderflowException truncated) {
             throw corrupt(location, "a field extends past its end", truncated);
-        } catch (IOException | IllegalArgumentException | LynseException invalid) {
+        } catch (IOException
+                | IllegalArgumentException
+                | IndexOutOfBoundsException
+                | LynseException invalid) {
             throw corrupt(location, String.valueOf(invalid.getMessage()), invalid);
         }
     }
@@ -282,7 +309,8 @@ final class ObjectCodec {
     }
 
     private static boolean isCompressed(String magic, int version) {
-        return (magic.equals(MANIFEST) && version == VERSION_COMPRESSED_MANIFEST)
+        return magic.equals(BLOCK_LIST)
+                || (magic.equals(MANIFEST) && version >= VERSION_COMPRESSED_MANIFEST)
                 || (magic.equals(IMAGE) && version == VERSION_COMPRESSED_IMAGE);
     }
 

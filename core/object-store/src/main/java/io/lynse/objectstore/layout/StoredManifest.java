@@ -9,10 +9,12 @@ import io.lynse.objectstore.store.ObjectStoreException;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The committed state of one shard group after one log entry. Storing a manifest publishes it, so
@@ -26,6 +28,9 @@ import java.util.stream.Collectors;
  * @param blocks every log block of the state, open or sealed, local or in the store. Garbage
  *     collection treats a block that is absent from this list as expired.
  * @param compressed whether the manifest and its copies are stored in the compressed format
+ * @param unreadLists the {@link BlockList}s among the files whose blocks are absent from {@code
+ *     blocks}. A primary stores a manifest with all lists unread. {@link BucketReader} reads them,
+ *     so that only the missing and corrupt ones remain.
  */
 public record StoredManifest(
         String cluster,
@@ -37,7 +42,8 @@ public record StoredManifest(
         long lastSequence,
         List<ManifestFile> files,
         List<ManifestBlock> blocks,
-        boolean compressed) {
+        boolean compressed,
+        List<ManifestFile> unreadLists) {
 
     /**
      * One file of a checkpoint, with the fields of the storage module's {@code CheckpointFile}.
@@ -54,6 +60,10 @@ public record StoredManifest(
 
         public boolean isCatalog() {
             return path.equals("catalog");
+        }
+
+        public boolean isBlockList() {
+            return path.startsWith(BlockList.DIRECTORY);
         }
     }
 
@@ -163,6 +173,7 @@ public record StoredManifest(
         completeUntil = Instant.ofEpochMilli(completeUntil.toEpochMilli());
         files = List.copyOf(files);
         blocks = List.copyOf(blocks);
+        unreadLists = List.copyOf(unreadLists);
     }
 
     /** Creates a manifest that is stored uncompressed. */
@@ -176,7 +187,18 @@ public record StoredManifest(
             long lastSequence,
             List<ManifestFile> files,
             List<ManifestBlock> blocks) {
-        this(cluster, group, epoch, serial, lsn, completeUntil, lastSequence, files, blocks, false);
+        this(
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                completeUntil,
+                lastSequence,
+                files,
+                blocks,
+                false,
+                List.of());
     }
 
     public StoredManifest withCompression(boolean enabled) {
@@ -190,12 +212,71 @@ public record StoredManifest(
                 lastSequence,
                 files,
                 blocks,
-                enabled);
+                enabled,
+                unreadLists);
     }
 
     public StoredManifest withCompleteUntil(Instant time) {
         return new StoredManifest(
-                cluster, group, epoch, serial, lsn, time, lastSequence, files, blocks, compressed);
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                time,
+                lastSequence,
+                files,
+                blocks,
+                compressed,
+                unreadLists);
+    }
+
+    /** Returns the files that are {@link BlockList}s. */
+    public List<ManifestFile> blockLists() {
+        return files.stream().filter(each -> each.file().isBlockList()).toList();
+    }
+
+    /** Adds the blocks of some lists, and replaces the {@link #unreadLists}. */
+    public StoredManifest withListedBlocks(
+            Collection<ManifestBlock> listed, List<ManifestFile> unread) {
+        List<ManifestBlock> all =
+                Stream.concat(blocks.stream(), listed.stream())
+                        .sorted(
+                                Comparator.comparing(ManifestBlock::stream)
+                                        .thenComparingLong(ManifestBlock::firstSequence))
+                        .toList();
+        return new StoredManifest(
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                completeUntil,
+                lastSequence,
+                files,
+                all,
+                compressed,
+                unread);
+    }
+
+    /**
+     * Checks that {@link #blocks} and {@link #objects} are complete.
+     *
+     * @throws ObjectStoreException CORRUPT if a block list is unread
+     */
+    public void requireAllBlocks() {
+        if (unreadLists.isEmpty()) return;
+        throw new ObjectStoreException(
+                ObjectStoreException.StoreFailure.CORRUPT,
+                "the log blocks of the manifest "
+                        + key()
+                        + " are unknown, because the object "
+                        + unreadLists.getFirst().key()
+                        + " is missing or corrupt. Put an intact copy back, or wait until the"
+                        + " primary has stored a new list; sweeps resume one grace period after"
+                        + " that. If the manifest is that of an abandoned restore, delete the"
+                        + " prefix of that restore",
+                null);
     }
 
     public String key() {

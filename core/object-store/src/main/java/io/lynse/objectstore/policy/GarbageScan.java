@@ -184,12 +184,20 @@ public final class GarbageScan {
         for (ShardGroupId group : reader.groups(plan.cluster())) {
             GroupRoots roots = roots(plan.cluster(), group);
             // A manifest needs its objects until its own cluster has deleted it, whatever its age.
-            roots.keysOfAnyAge().forEach(key -> policy.pin(reader.manifest(key)));
+            roots.keysOfAnyAge().forEach(key -> pinDependency(plan, reader.manifest(key)));
             if (roots.hasHorizon()) independent.add(group);
         }
         for (StoredManifest source : plan.source().manifests()) {
-            if (!independent.contains(source.group())) policy.pin(source);
+            if (!independent.contains(source.group())) pinDependency(plan, source);
         }
+    }
+
+    private void pinDependency(StoredRestorePlan plan, StoredManifest manifest) {
+        // A source of this cluster references none of its objects, and may have no primary left to
+        // replace a lost list.
+        if (!manifest.unreadLists().isEmpty()
+                && reader.withSources(cluster).contains(plan.cluster())) return;
+        policy.pin(manifest);
     }
 
     private void charge(long bytes) {

@@ -70,6 +70,7 @@ final class SweepPolicy {
 
     /** Keeps the objects of a manifest, such as that of a backup or a restored cluster. */
     void pin(StoredManifest manifest) {
+        manifest.requireAllBlocks();
         manifest.objects().forEach(object -> referenced.add(object.key()));
     }
 

@@ -259,6 +259,7 @@ public final class UploadPlan {
     /**
      * Returns the manifest of this attempt. {@link StoredManifest} describes the parameters.
      *
+     * @param blocks the blocks that are in none of the block lists among the files
      * @throws IllegalStateException if a file has not been uploaded
      */
     public StoredManifest manifest(
@@ -266,7 +267,18 @@ public final class UploadPlan {
         if (!missingKeys.isEmpty()) {
             throw new IllegalStateException(missingKeys.size() + " files have not been uploaded");
         }
-        return new StoredManifest(
-                cluster, group, epoch, serial, lsn, completeUntil, lastSequence, files, blocks);
+        var manifest =
+                new StoredManifest(
+                        cluster,
+                        group,
+                        epoch,
+                        serial,
+                        lsn,
+                        completeUntil,
+                        lastSequence,
+                        files,
+                        blocks);
+        List<ManifestFile> lists = manifest.blockLists();
+        return lists.isEmpty() ? manifest : manifest.withListedBlocks(List.of(), lists);
     }
 }

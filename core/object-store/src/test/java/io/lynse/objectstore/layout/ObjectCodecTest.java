@@ -198,7 +198,7 @@ class ObjectCodecTest {
 
     @Test
     void aNewerVersionIsNotReportedAsCorruption() {
-        assertRejected(object("LYNSEMAN", 4), StoreFailure.MISCONFIGURED);
+        assertRejected(object("LYNSEMAN", 5), StoreFailure.MISCONFIGURED);
     }
 
     private static void assertRejected(byte[] bytes, StoreFailure expected) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BlockList;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** In the cluster "source", one block has expired. Other objects decide whether it is garbage. */
 class GarbageScanTest {
@@ -71,6 +73,22 @@ class GarbageScanTest {
         assertThatThrownBy(this::garbage)
                 .isInstanceOf(ObjectStoreException.class)
                 .hasMessageContaining(key);
+    }
+
+    @Test
+    void aLostBlockListOfAnotherClusterStopsTheScanUnlessThatClusterIsAnAncestor() {
+        var plan = new StoredRestorePlan("other", Instant.EPOCH, backup("first"));
+        store.put(plan.key(), plan.encode());
+        UploadPlan upload =
+                UploadPlan.start("other", GROUP, EPOCH)
+                        .next(List.of(BlockList.of(List.of()).file()), PackPolicy.NO_PACKS);
+        String list = upload.missing().getFirst().key();
+        publish(upload.omitting(Set.of(list)).manifest(new Lsn(1), Instant.EPOCH, 9, List.of()));
+        assertThatThrownBy(this::garbage).hasMessageContaining(list);
+
+        var own = new StoredRestorePlan("source", Instant.EPOCH, backup("other"));
+        store.put(own.key(), own.encode());
+        assertThat(garbage()).containsExactly(BLOCK);
     }
 
     private List<String> garbage() {

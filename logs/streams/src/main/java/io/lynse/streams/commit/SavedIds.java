@@ -1,14 +1,13 @@
 package io.lynse.streams.commit;
 
 import io.lynse.events.model.EventId;
+import io.lynse.model.Checksums;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * An id window in a commit. Its older records are in immutable files that consecutive commits
@@ -81,12 +79,8 @@ public record SavedIds(ByteBuffer records, List<IdFile> files) {
         var bytes = new byte[tail.remaining()];
         tail.get(bytes);
         long id = ThreadLocalRandom.current().nextLong();
-        var file = new IdFile(id, bytes.length, crc32(bytes), bytes.length);
-        directory.create();
-        directory.retain(file.fileName());
-        retained.add(file.fileName());
-        Files.write(directory.resolve(file.fileName()), bytes);
-        directory.syncFile(file.fileName());
+        var file = new IdFile(id, bytes.length, Checksums.crc32(bytes), bytes.length);
+        directory.writeRetained(file.fileName(), bytes, retained);
         return new SavedIds(records, Stream.concat(files.stream(), Stream.of(file)).toList());
     }
 
@@ -120,20 +114,15 @@ public record SavedIds(ByteBuffer records, List<IdFile> files) {
         if (files.stream().map(IdFile::fileName).anyMatch(isLost)) return EMPTY;
         var records = ByteBuffer.allocate(liveBytes(files) + tail.length);
         for (IdFile file : files) {
-            byte[] bytes = read(manifest.resolveSibling(file.fileName()), file);
+            byte[] bytes =
+                    StreamDirectory.readVerified(
+                            "id file",
+                            manifest.resolveSibling(file.fileName()),
+                            file.bytes,
+                            file.crc32);
             records.put(bytes, file.bytes - file.liveBytes, file.liveBytes);
         }
         return new SavedIds(records.put(tail).flip(), files);
-    }
-
-    private static byte[] read(Path path, IdFile expected) throws IOException {
-        try {
-            byte[] bytes = Files.readAllBytes(path);
-            if (bytes.length == expected.bytes && crc32(bytes) == expected.crc32) return bytes;
-        } catch (NoSuchFileException missing) {
-            throw new IOException("the id file " + path + " is missing", missing);
-        }
-        throw new IOException("the id file " + path + " is corrupt (checksum mismatch)");
     }
 
     private ByteBuffer tail() {
@@ -142,11 +131,5 @@ public record SavedIds(ByteBuffer records, List<IdFile> files) {
 
     private static int liveBytes(List<IdFile> files) {
         return files.stream().mapToInt(IdFile::liveBytes).sum();
-    }
-
-    private static int crc32(byte[] bytes) {
-        var crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

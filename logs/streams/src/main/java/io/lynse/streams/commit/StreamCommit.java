@@ -1,6 +1,7 @@
 package io.lynse.streams.commit;
 
 import io.lynse.files.Shortage;
+import io.lynse.model.Checksums;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.streams.segment.SegmentDescription;
@@ -13,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.zip.CRC32;
 
 /**
  * One manifest, with references to its files. A prepared commit has a temporary name, which a
@@ -32,12 +32,12 @@ public final class StreamCommit implements AutoCloseable {
     private StreamCommit(StreamDirectory directory, StreamManifest manifest, byte[] encoded) {
         this.directory = directory;
         this.manifest = manifest;
-        var crc = new CRC32();
-        crc.update(encoded);
+
         manifestBytes = encoded.length;
-        manifestCrc32 = (int) crc.getValue();
+        manifestCrc32 = Checksums.crc32(encoded);
         manifest.segments().forEach(segment -> retain(segment.fileName()));
         manifest.idFiles().forEach(file -> retain(file.fileName()));
+        manifest.blockFiles().forEach(file -> retain(file.fileName()));
     }
 
     /** Takes over the commit that was found on disk. */
@@ -49,8 +49,8 @@ public final class StreamCommit implements AutoCloseable {
     }
 
     /**
-     * Writes a manifest durably. The caller must have fsynced its segments and id files, and must
-     * retain them.
+     * Writes a manifest durably. The caller must have fsynced its other files, and must retain
+     * them.
      */
     public static StreamCommit prepare(StreamDirectory directory, StreamManifest manifest)
             throws IOException {
@@ -83,7 +83,8 @@ public final class StreamCommit implements AutoCloseable {
     }
 
     /**
-     * Returns whether the manifest and the id files on disk are still readable and unchanged.
+     * Returns whether the manifest, the id files and the block files on disk are still readable and
+     * unchanged.
      *
      * @throws IOException if the process has no free file descriptors
      */
@@ -152,6 +153,11 @@ public final class StreamCommit implements AutoCloseable {
                             prefix + segment.fileName(), file.bytes(), file.bytes(), file.crc32()));
         }
         for (SavedIds.IdFile file : manifest.idFiles()) {
+            files.add(
+                    new CheckpointFile(
+                            prefix + file.fileName(), file.bytes(), file.bytes(), file.crc32()));
+        }
+        for (BlockFile file : manifest.blockFiles()) {
             files.add(
                     new CheckpointFile(
                             prefix + file.fileName(), file.bytes(), file.bytes(), file.crc32()));

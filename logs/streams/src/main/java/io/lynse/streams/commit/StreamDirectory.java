@@ -1,6 +1,7 @@
 package io.lynse.streams.commit;
 
 import io.lynse.files.DurableFiles;
+import io.lynse.model.Checksums;
 import io.lynse.storage.directory.AtomicFile;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -66,7 +68,10 @@ public final class StreamDirectory implements AutoCloseable {
         return readLastManifest(_ -> false);
     }
 
-    /** Like {@link #readLastManifest()}, but empties an id window if one of its files is lost. */
+    /**
+     * Like {@link #readLastManifest()}, but empties an id window if one of its files is lost, and
+     * omits the blocks of a lost block file.
+     */
     public @Nullable StreamManifest readLastManifest(Predicate<String> isLost) throws IOException {
         long generation = list().stream().mapToLong(StreamDirectory::generationOf).max().orElse(0);
         return generation == 0 ? null : readManifest(generation, isLost);
@@ -139,6 +144,28 @@ public final class StreamDirectory implements AutoCloseable {
     /** Lets a health check skip the search for corrupt segments. Does not block. */
     public boolean hasCorruptFiles() {
         return !corrupt.isEmpty();
+    }
+
+    /** Writes and fsyncs a new file. Retains it first, and adds its name to {@code retained}. */
+    void writeRetained(String name, byte[] content, List<String> retained) throws IOException {
+        create();
+        retain(name);
+        retained.add(name);
+        Files.write(resolve(name), content);
+        syncFile(name);
+    }
+
+    /**
+     * Reads a file whose length and checksum a manifest records. An error names the file's kind.
+     */
+    static byte[] readVerified(String kind, Path file, int bytes, int crc32) throws IOException {
+        try {
+            byte[] content = Files.readAllBytes(file);
+            if (content.length == bytes && Checksums.crc32(content) == crc32) return content;
+        } catch (NoSuchFileException missing) {
+            throw new IOException("the " + kind + " " + file + " is missing", missing);
+        }
+        throw new IOException("the " + kind + " " + file + " is corrupt (checksum mismatch)");
     }
 
     /** Makes the contents of a file durable. */

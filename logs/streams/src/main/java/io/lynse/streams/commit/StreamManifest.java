@@ -4,6 +4,7 @@ import io.lynse.model.Checksums;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.version.ProductVersion;
 import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.streams.commit.BlockFile.StreamBlock;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentObject;
@@ -33,7 +34,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] ids erasureLsn ids
- *            crc32c(int)
+ *            [block file] crc32c(int)
+ * block file = id bytes(int) crc32(int) events minTimeNanos maxTimeNanos
  * ids      = [byte of the tail] [id file]
  * id file  = id bytes(int) crc32(int) liveBytes(int)
  * stream   = name(length as a short, then ASCII) [block]
@@ -44,10 +46,14 @@ import java.util.stream.Stream;
  * deleted  = lsn rawBytes eventHash [distance or length of a run]
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 6 has no summaries,
- * version 5 also has no id files, version 4 also has no content ids, version 3 also has no erasure
- * LSN and no deleted events, version 2 also has no ids, and version 1 also has no object lists. The
- * lowest sufficient version is written, so that older builds can open the manifest.
+ * A {@link BlockFile} consists of the version(int) of its blocks, and [name block]. The manifest
+ * omits these blocks from their streams.
+ *
+ * <p>Other numbers are longs. The checksum covers all bytes before it. Version 6 has no summaries
+ * and no block files, version 5 also has no id files, version 4 also has no content ids, version 3
+ * also has no erasure LSN and no deleted events, version 2 also has no ids, and version 1 also has
+ * no object lists. The lowest sufficient version is written, so that older builds can open the
+ * manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  * @param eventIds the window of the ids that senders give
@@ -56,6 +62,8 @@ import java.util.stream.Stream;
  * @param logLayout whether files may have the formats of {@link
  *     io.lynse.model.version.FormatLevel#LOG_LAYOUT}. Version 6 records this.
  * @param blockSummaries the same for the level BLOCK_SUMMARIES and version 7
+ * @param blockFiles empty, or the files with all remote blocks. {@code streams} includes those
+ *     blocks.
  */
 public record StreamManifest(
         long generation,
@@ -66,7 +74,8 @@ public record StreamManifest(
         SavedIds contentIds,
         Lsn erasureLsn,
         boolean logLayout,
-        boolean blockSummaries) {
+        boolean blockSummaries,
+        List<BlockFile> blockFiles) {
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
     /** A local block has only segments, and a remote block has only objects. */
@@ -137,21 +146,45 @@ public record StreamManifest(
         out.writeInt(streams.size());
         for (ListedStream stream : streams) {
             out.writeUTF(stream.name);
-            out.writeInt(stream.blocks.size());
-            for (ListedBlock block : stream.blocks) {
-                write(block, version >= VERSION_REMOTE, out);
-                if (version >= VERSION_ERASURE) write(block.deleted, out);
-                if (version >= VERSION_BLOCK_SUMMARIES) {
-                    out.writeBoolean(block.summary != null);
-                    if (block.summary != null) block.summary.writeTo(out);
-                }
-            }
+            List<ListedBlock> inline =
+                    stream.blocks.stream()
+                            .filter(block -> blockFiles.isEmpty() || block.objects.isEmpty())
+                            .toList();
+            out.writeInt(inline.size());
+            for (ListedBlock block : inline) write(block, version, out);
         }
         if (version >= VERSION_IDS) eventIds.writeTo(out, logLayout);
         if (version >= VERSION_ERASURE) out.writeLong(erasureLsn.value());
         if (version >= VERSION_CONTENT_IDS) contentIds.writeTo(out, logLayout);
+        if (version >= VERSION_BLOCK_SUMMARIES) {
+            out.writeInt(blockFiles.size());
+            for (BlockFile file : blockFiles) file.writeTo(out);
+        }
         out.writeInt(Checksums.crc32c(bytes.toByteArray(), 0, bytes.size()));
         return bytes.toByteArray();
+    }
+
+    /** Returns the content of a block file. */
+    static byte[] encodeBlocks(List<StreamBlock> blocks) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        out.writeInt(VERSION_BLOCK_SUMMARIES);
+        out.writeInt(blocks.size());
+        for (StreamBlock each : blocks) {
+            out.writeUTF(each.stream());
+            write(each.block(), VERSION_BLOCK_SUMMARIES, out);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Decodes a verified block file, whose version is never above that of its manifest. */
+    static List<StreamBlock> decodeBlocks(byte[] bytes) throws IOException {
+        var in = new DataInputStream(new ByteArrayInputStream(bytes));
+        int version = in.readInt();
+        var blocks = new ArrayList<StreamBlock>();
+        for (int count = in.readInt(); count > 0; count--)
+            blocks.add(new StreamBlock(in.readUTF(), readBlock(in, version)));
+        return blocks;
     }
 
     private static void write(List<DeletedEvents> deleted, DataOutputStream out)
@@ -167,7 +200,7 @@ public record StreamManifest(
         }
     }
 
-    private static void write(ListedBlock block, boolean withObjects, DataOutputStream out)
+    private static void write(ListedBlock block, int version, DataOutputStream out)
             throws IOException {
         out.writeLong(block.firstSequence);
         out.writeLong(block.firstArrivalMillis);
@@ -178,19 +211,23 @@ public record StreamManifest(
             out.writeLong(segment.id);
             segment.description.writeTo(out);
         }
-        if (!withObjects) return;
+        if (version < VERSION_REMOTE) return;
         out.writeInt(block.objects.size());
         for (SegmentObject object : block.objects) {
             out.writeUTF(object.key());
             object.description().writeTo(out);
         }
+        if (version >= VERSION_ERASURE) write(block.deleted, out);
+        if (version < VERSION_BLOCK_SUMMARIES) return;
+        out.writeBoolean(block.summary != null);
+        if (block.summary != null) block.summary.writeTo(out);
     }
 
     /**
-     * Decodes a manifest, and reads its id files.
+     * Decodes a manifest, and reads its id files and block files.
      *
      * @param isLost see {@link SavedIds#readFrom}
-     * @throws IOException if the bytes or an id file are corrupt
+     * @throws IOException if the bytes or one of those files are corrupt
      * @throws StorageOpenException if a newer version of Lynse wrote them
      */
     static StreamManifest decode(byte[] bytes, Path file, Predicate<String> isLost)
@@ -229,16 +266,21 @@ public record StreamManifest(
                 version >= VERSION_CONTENT_IDS
                         ? SavedIds.readFrom(in, logLayout, file, isLost)
                         : SavedIds.EMPTY;
+        boolean blockSummaries = version >= VERSION_BLOCK_SUMMARIES;
+        var blockFiles = new ArrayList<BlockFile>();
+        for (int count = blockSummaries ? in.readInt() : 0; count > 0; count--)
+            blockFiles.add(BlockFile.readFrom(in, file, isLost));
         return new StreamManifest(
                 generation,
                 lsn,
                 lastSequence,
-                streams,
+                BlockFile.addTo(streams, blockFiles),
                 ids,
                 contentIds,
                 erasureLsn,
                 logLayout,
-                version >= VERSION_BLOCK_SUMMARIES);
+                blockSummaries,
+                blockFiles);
     }
 
     private static ListedBlock readBlock(DataInputStream in, int version) throws IOException {
