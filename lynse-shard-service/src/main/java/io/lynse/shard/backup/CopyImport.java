@@ -11,6 +11,7 @@ import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.version.FormatLevel;
 import io.lynse.objectstore.backup.BackupCatalog;
 import io.lynse.objectstore.backup.BackupReport;
+import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredImage;
@@ -160,16 +161,17 @@ public final class CopyImport {
     }
 
     private void requireBlocks(StoredManifest manifest) throws IOException {
-        for (StoredManifest.ManifestBlock block : manifest.blocks()) {
-            for (StoredManifest.ManifestSegment segment : block.eventSegments()) {
-                if (!store.list(segment.key()).isEmpty()) continue;
-                throw new IOException(
-                        "it needs the log block "
-                                + store.locate(segment.key())
-                                + ", which does not exist; use the object store of the source"
-                                + " cluster");
-            }
-        }
+        List<String> keys =
+                manifest.blocks().stream()
+                        .flatMap(block -> block.eventSegments().stream())
+                        .map(StoredManifest.ManifestSegment::key)
+                        .toList();
+        Set<String> missing = new BucketReader(store).missingKeys(keys);
+        if (missing.isEmpty()) return;
+        throw new IOException(
+                "it needs the log block "
+                        + store.locate(missing.iterator().next())
+                        + ", which does not exist; use the object store of the source cluster");
     }
 
     /**
