@@ -48,7 +48,7 @@ jobs:
           - seeds
           - e2e
           - python-client documents qdrant shippers openapi large-bodies
-          - long large-demo
+          - long large-demo remote-month
           - linearizability alerts
           - faults restores
           - release upgrade
