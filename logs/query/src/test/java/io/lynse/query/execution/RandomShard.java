@@ -1,5 +1,9 @@
 package io.lynse.query.execution;
 
+import java.util.HashSet;
+import java.util.OptionalLong;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
@@ -57,47 +61,24 @@ final class RandomShard implements EventSource, EventView {
             if (rest.isEmpty()) pending.remove(stream);
         }
         chunks.values().forEach(list -> Collections.shuffle(list, random));
-        // Another generator keeps the queries of the tests with fixed seeds independent of this
-        // step.
-        var layout = new Random(lastSequence);
-        chunks.values().forEach(list -> assignSegments(list, layout));
-    }
-
-    /** Leaves some chunks without a key, like those of a memtable and those with deleted events. */
-    private static void assignSegments(List<EventChunk> list, Random random) {
-        for (int at = 0; at < list.size(); ) {
-            var key = new SegmentKey(1 + random.nextInt(Math.min(4, list.size() - at)));
-            for (int i = 0; i < key.chunkCount(); i++, at++) {
-                EventChunk chunk = list.get(at);
-                if (random.nextInt(8) > 0)
-                    list.set(
-                            at,
-                            new KeyedChunk(
-                                    chunk,
-                                    key,
-                                    chunk.size(),
-                                    chunk.minTimeNanos(),
-                                    chunk.maxTimeNanos(),
-                                    chunk.firstSequence(),
-                                    chunk.lastSequence()));
-            }
         }
-    }
 
-    private record KeyedChunk(
-            EventChunk chunk,
-            SegmentKey segmentKey,
-            int size,
-            long minTimeNanos,
-            long maxTimeNanos,
-            long firstSequence,
-            long lastSequence)
-            implements EventChunk {
-        @Override
-        public ChunkReader open() {
-            return chunk.open();
-        }
-    }
+/** Leaves some segments without a hash, like memtables. Each call has the same layout. */
+@Override public List<ChunkTree> chunkTrees(String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+var layout = new Random(lastSequence);
+List<EventChunk> all = chunks.getOrDefault(stream, List.of());
+var selected = new HashSet<>(chunks(stream, minTimeNanos, maxTimeNanos, afterSequence));
+var leaves = new ArrayList<ChunkTree>();
+for (int from = 0, to; from < all.size(); from = to) {
+to = Math.min(all.size(), from + 1 + layout.nextInt(4));
+List<EventChunk> segment = all.subList(from, to);
+Extent extent = segment.stream().map(Extent::of).reduce(Extent.EMPTY, Extent::plus);
+OptionalLong hash = layout.nextInt(8) > 0 ? OptionalLong.of(version) : OptionalLong.empty();
+List<EventChunk> listed = segment.stream().filter(selected::contains).toList();
+if (!listed.isEmpty()) leaves.add(new ChunkTree.Leaf(extent, hash, false, false, () -> () -> listed));
+}
+return leaves;
+}
 
     static long nanos(Map<String, Object> event) {
         return ChronoUnit.NANOS.between(
