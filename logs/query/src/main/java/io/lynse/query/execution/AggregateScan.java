@@ -151,7 +151,7 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
             part.addScanned(chunk.size());
             return;
         }
-        try (ChunkReader reader = columns == null ? chunk.open() : chunk.openPartly()) {
+        try (ChunkReader reader = chunk.open()) {
             BitSet rows = part.range().rows(chunk, reader);
             part.addScanned(part.range().count(chunk, rows));
             // The time range of a chunk can include its deleted events.

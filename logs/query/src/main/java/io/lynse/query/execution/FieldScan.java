@@ -44,7 +44,7 @@ final class FieldScan extends IncrementalScan<FieldCounts> {
     }
 
     private void read(EventChunk chunk, Part part) {
-        try (ChunkReader reader = chunk.openPartly()) {
+        try (ChunkReader reader = chunk.open()) {
             List<FieldSummary> fields = reader.fieldSummaries();
             // Only the result can evict rare names.
             if (fields.size() > SMALL_TABLE_GROUPS) part.markTooLarge();

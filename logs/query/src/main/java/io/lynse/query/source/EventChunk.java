@@ -26,14 +26,6 @@ public interface EventChunk {
     ChunkReader open();
 
     /**
-     * Like {@link #open}, for a caller that reads only the times, the field names or one column. A
-     * remote chunk then fetches these parts, and not its segment.
-     */
-    default ChunkReader openPartly() {
-        return open();
-    }
-
-    /**
      * Returns true only if no row has the value. For a field with many values, such as an id, this
      * is several times faster than opening the chunk.
      */
@@ -64,11 +56,6 @@ public interface EventChunk {
         return null;
     }
 
-    /** Returns the remote segment that holds this chunk, or null if the chunk is local. */
-    default @Nullable SummarizedSegment segment() {
-        return null;
-    }
-
     /**
      * Reads the label table of this chunk's segment, or returns null if it has none. The table has
      * one event for each label set of a chunk. That event has only the pushed labels, and its time
@@ -80,5 +67,7 @@ public interface EventChunk {
     }
 
     /** Returns null if the chunk is local. */
-default @Nullable RemoteChunks remote() { return null; }
+    default @Nullable RemoteChunks remote() {
+        return null;
+    }
 }

@@ -1,29 +1,27 @@
 package io.lynse.query.execution;
 
-import java.util.HashSet;
-import java.util.OptionalLong;
-import io.lynse.query.source.ChunkTree;
-import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.source.BatchChunk;
-import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.EventView;
-import io.lynse.query.source.SegmentKey;
 import io.lynse.query.source.StreamSummary;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -61,24 +59,28 @@ final class RandomShard implements EventSource, EventView {
             if (rest.isEmpty()) pending.remove(stream);
         }
         chunks.values().forEach(list -> Collections.shuffle(list, random));
-        }
+    }
 
-/** Leaves some segments without a hash, like memtables. Each call has the same layout. */
-@Override public List<ChunkTree> chunkTrees(String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
-var layout = new Random(lastSequence);
-List<EventChunk> all = chunks.getOrDefault(stream, List.of());
-var selected = new HashSet<>(chunks(stream, minTimeNanos, maxTimeNanos, afterSequence));
-var leaves = new ArrayList<ChunkTree>();
-for (int from = 0, to; from < all.size(); from = to) {
-to = Math.min(all.size(), from + 1 + layout.nextInt(4));
-List<EventChunk> segment = all.subList(from, to);
-Extent extent = segment.stream().map(Extent::of).reduce(Extent.EMPTY, Extent::plus);
-OptionalLong hash = layout.nextInt(8) > 0 ? OptionalLong.of(version) : OptionalLong.empty();
-List<EventChunk> listed = segment.stream().filter(selected::contains).toList();
-if (!listed.isEmpty()) leaves.add(new ChunkTree.Leaf(extent, hash, false, false, () -> () -> listed));
-}
-return leaves;
-}
+    /** Leaves some segments without a hash, like memtables. Each call has the same layout. */
+    @Override
+    public List<ChunkTree> chunkTrees(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        var layout = new Random(lastSequence);
+        List<EventChunk> all = chunks.getOrDefault(stream, List.of());
+        var selected = new HashSet<>(chunks(stream, minTimeNanos, maxTimeNanos, afterSequence));
+        var leaves = new ArrayList<ChunkTree>();
+        for (int from = 0, to; from < all.size(); from = to) {
+            to = Math.min(all.size(), from + 1 + layout.nextInt(4));
+            List<EventChunk> segment = all.subList(from, to);
+            Extent extent = segment.stream().map(Extent::of).reduce(Extent.EMPTY, Extent::plus);
+            OptionalLong hash =
+                    layout.nextInt(8) > 0 ? OptionalLong.of(version) : OptionalLong.empty();
+            List<EventChunk> listed = segment.stream().filter(selected::contains).toList();
+            if (!listed.isEmpty())
+                leaves.add(new ChunkTree.Leaf(extent, hash, false, false, () -> () -> listed));
+        }
+        return leaves;
+    }
 
     static long nanos(Map<String, Object> event) {
         return ChronoUnit.NANOS.between(

@@ -65,7 +65,7 @@ public final class RemoteSegment {
                         object.key(),
                         object.description().bytes(),
                         arrivalMillis);
-        key = new SegmentKey(object.description().chunks());
+        key = new SegmentKey();
     }
 
     /** Returns the names of the index files that the remote objects of a commit can have. */

@@ -43,7 +43,7 @@ public final class SegmentFile implements AutoCloseable {
         this.input = input;
         this.description = description;
         this.corruptionListener = corruptionListener;
-        key = new SegmentKey(description.chunks());
+        key = new SegmentKey();
     }
 
     /**
