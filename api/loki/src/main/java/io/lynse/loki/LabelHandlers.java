@@ -58,7 +58,8 @@ final class LabelHandlers {
                         QueryArgument.field(PushedLabels.LABELS));
         var names = new TreeSet<String>();
         if (TenantFilter.tenants().size() > 1) names.add(StoredLabel.TENANT);
-        for (Map<String, Object> row : aggregate(request, selector(request), List.of(), commands)) {
+        for (Map<String, Object> row :
+                aggregate(request, selector(request), List.of(LogQl.KEYS_ONLY), commands)) {
             if (row.get(PushedLabels.LABELS) instanceof String pushed) {
                 names.addAll(LogQl.pushedLabelNames(pushed));
                 continue;
@@ -135,7 +136,7 @@ final class LabelHandlers {
         return aggregate(
                 request,
                 selector,
-                List.of(label),
+                List.of(label, LogQl.KEYS_ONLY),
                 QueryBuilder.command("stats count as __count__ by ?", QueryArgument.field(label)));
     }
 

@@ -108,7 +108,8 @@ public final class StreamDataset implements Dataset, EventSource {
                 new SegmentOutput(
                         directory,
                         settings.compression(),
-                        () -> table.usesLogLayout() ? settings.flushBytes() : 0);
+                        () -> table.usesLogLayout() ? settings.flushBytes() : 0,
+                        table::usesBlockSummaries);
         merger =
                 new StreamMerger(
                         table,

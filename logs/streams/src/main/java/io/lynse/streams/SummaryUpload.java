@@ -71,6 +71,7 @@ final class SummaryUpload implements AutoCloseable {
     }
 
     private void abandon(Exception cause) {
+        if (writer != null) writer.close();
         writer = null;
         log.atWarn()
                 .addKeyValue("path", directory.path())
@@ -80,6 +81,7 @@ final class SummaryUpload implements AutoCloseable {
 
     @Override
     public void close() {
+        if (writer != null) writer.close();
         directory.release(fileName);
         directory.release(scratchName);
     }

@@ -173,7 +173,12 @@ class ClusteredSegmentsIT {
 
         var pods = new HashSet<Object>();
         try (EventView view = stream.node.dataset().view()) {
-            EventChunk table = view.chunks("main", 0, Long.MAX_VALUE, 0).getFirst().labelTable();
+            EventChunk table =
+                    Objects.requireNonNull(
+                                    view.chunks("main", 0, Long.MAX_VALUE, 0)
+                                            .getFirst()
+                                            .labelTable())
+                            .sets();
             ChunkEvents.forEach(
                     Objects.requireNonNull(table),
                     (_, set) -> pods.add(Objects.requireNonNull(set.find("k8s.pod")).value()));

@@ -48,7 +48,7 @@ class LabelQueriesIT {
     private static final long SECOND = 1_000_000_000;
     private static final int STEP_SECONDS = 1_000;
 
-    private record Selection(String text, Predicate<LabeledEvent> test) {}
+    record Selection(String text, Predicate<LabeledEvent> test) {}
 
     @TempDir Path directory;
 
@@ -70,7 +70,7 @@ class LabelQueriesIT {
                         directory.resolve("node"),
                         StreamSettings.defaults(Compression.LZ4),
                         new SegmentCache(store, directory.resolve("cache"), 1))) {
-            LogQl logQl = logQl(node);
+            LogQl logQl = logQl(node, executor);
             append(node, "main", 4_500, 3, true, random);
             for (int kind = 0; kind < 3; kind++) append(node, "web", 100, kind, true, random);
             append(node, "web", 100, 3, false, random);
@@ -114,7 +114,7 @@ class LabelQueriesIT {
                         .build());
     }
 
-    private LogQl logQl(TestStreams node) {
+    static LogQl logQl(TestStreams node, ShardQueryExecutor executor) {
         QueryShard shard =
                 new QueryShard() {
                     @Override
@@ -130,7 +130,7 @@ class LabelQueriesIT {
         return new LogQl(new DistributedQueries(() -> List.of(shard), 64 << 20));
     }
 
-    private static Selection selection(Random random) {
+    static Selection selection(Random random) {
         Selection selector = matcher(true, random);
         if (random.nextBoolean()) return new Selection("{" + selector.text + "}", selector.test);
         Selection filter = matcher(false, random);
@@ -257,7 +257,7 @@ class LabelQueriesIT {
                                         .isEqualTo(count));
     }
 
-    private static Deadline minutes() {
+    static Deadline minutes() {
         return Deadline.after(Duration.ofMinutes(5));
     }
 }

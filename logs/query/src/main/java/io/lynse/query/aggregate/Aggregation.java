@@ -252,13 +252,13 @@ public final class Aggregation {
     }
 
     /** Returns the first key of an event, or null if its time does not determine the key. */
-    @Nullable Object firstKeyAt(long timeNanos) {
+    public @Nullable Object firstKeyAt(long timeNanos) {
         if (absolutePanes != null) return absolutePanes.startOf(timeNanos);
         if (panes != null && !isTimechart()) return panes.paneOrder(timeNanos);
         return isTimechart() ? bucketStart(Values.instant(timeNanos)) : null;
     }
 
-    @Nullable DerivedKey derivedKey(String key) {
+    public @Nullable DerivedKey derivedKey(String key) {
         return derivedKeys.get(key);
     }
 
@@ -348,6 +348,23 @@ public final class Aggregation {
                                         kind == AccumulatorKind.COUNT
                                                 || kind == AccumulatorKind.SUM
                                                 || kind == AccumulatorKind.LABEL_SETS);
+    }
+
+    /**
+     * Returns whether one row can stand for events that differ only in a field, if it has their sum
+     * in that field.
+     */
+    public boolean acceptsTotals(@Nullable String field) {
+        for (int call = 0; call < calls.size(); call++) {
+            if (inputOfCall[call] == ROW_COUNT) continue;
+            Input input = inputs.get(inputOfCall[call]);
+            boolean addsField =
+                    calls.get(call).kind() == AggregateCall.Kind.SUM
+                            && field != null
+                            && field.equals(input.field);
+            if (!addsField && input.kind != AccumulatorKind.LABEL_SETS) return false;
+        }
+        return true;
     }
 
     /** Returns the time buckets of the first key, or null if it is not a time. */

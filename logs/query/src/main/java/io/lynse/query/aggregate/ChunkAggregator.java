@@ -1,14 +1,13 @@
 package io.lynse.query.aggregate;
 
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import io.lynse.query.expression.ArrayPath;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ColumnNumbers;
+import io.lynse.query.source.CountedReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.transform.EventSelection;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /** Adds the events of chunks to a group table. Not thread-safe. */
 public final class ChunkAggregator {
@@ -101,14 +101,6 @@ public final class ChunkAggregator {
         return true;
     }
 
-    /**
-     * Returns whether the events between two inclusive times share their pane or time bucket, if
-     * any.
-     */
-    public boolean isInOnePane(long minNanos, long maxNanos) {
-        return Objects.equals(aggregation.firstKeyAt(minNanos), aggregation.firstKeyAt(maxNanos));
-    }
-
     /** Returns true only if the page has no group for the events between two inclusive times. */
     public boolean excludesTimes(long minNanos, long maxNanos) {
         return table.excludesTimes(minNanos, maxNanos)
@@ -120,12 +112,16 @@ public final class ChunkAggregator {
      */
     public @Nullable Set<String> columns() {
         if (needsOnlyChunkSize) return Set.of();
-        if (listsSources()) return Set.of(LogEvent.SOURCE); Set<String> fields = selection.reads();
-if (fields == null || aggregation.hasWildcards()) return null;
-fields.addAll(aggregation.reads());
+        if (listsSources()) return Set.of(LogEvent.SOURCE);
+        Set<String> fields = selection.reads();
+        if (fields == null || aggregation.hasWildcards()) return null;
+        fields.addAll(aggregation.reads());
 
-if (fields.contains(LogEvent.RAW)) return null;
-return fields.stream().map(ArrayPath::arrayOf).map(Row::resolveAlias).collect(Collectors.toSet());
+        if (fields.contains(LogEvent.RAW)) return null;
+        return fields.stream()
+                .map(ArrayPath::arrayOf)
+                .map(Row::resolveAlias)
+                .collect(Collectors.toSet());
     }
 
     /** Returns null unless the query counts all events by unmodified fields. */
@@ -172,6 +168,21 @@ return fields.stream().map(ArrayPath::arrayOf).map(Row::resolveAlias).collect(Co
             extremes.add(Values.instant(chunk.maxTimeNanos()), RowTime.UNUSED);
         }
         return true;
+    }
+
+    public Aggregation aggregation() {
+        return aggregation;
+    }
+
+    /** Adds a row that has passed the chunk filters, and that stands for several events. */
+    public void addCounted(String stream, CountedReader reader, int at, long events) {
+        row.reset(stream, reader, at);
+        if (transformsRows && !selection.transform(row)) return;
+        GroupTable.GroupState group = table.groupOf(row);
+        if (group == null) return;
+        group.rows += events;
+        for (int i = 0; i < group.accumulators.length; i++)
+            aggregation.inputs().get(i).addTo(group.accumulators[i], row, RowTime.UNUSED);
     }
 
     /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */

@@ -9,7 +9,7 @@ import java.util.HashMap;
  * Numbers the combinations of dictionary codes in the group keys of one chunk. Rows with the same
  * slot have the same group, so the group table is searched once per slot instead of once per row.
  */
-final class KeySlots {
+public final class KeySlots {
     private static final int DIRECT_SLOTS_MAX = 1 << 14;
 
     private final BitSet rows;
@@ -17,22 +17,22 @@ final class KeySlots {
     private int count = 1;
 
     /** Only the given rows get a valid slot. */
-    KeySlots(BitSet rows) {
+    public KeySlots(BitSet rows) {
         this.rows = rows;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
     /** Returns the slot of each row. The caller must not modify the array. */
-    int[] slots() {
+    public int[] slots() {
         if (slots == null) slots = new int[rows.length()];
         return slots;
     }
 
     /** Splits the slots by one more key, whose codes are from 0 to before {@code codeCount}. */
-    void refine(int codeCount, int[] codes) {
+    public void refine(int codeCount, int[] codes) {
         if ((long) count * codeCount <= DIRECT_SLOTS_MAX) {
             slots = count == 1 ? codes : combine(slots(), codeCount, codes);
             count *= codeCount;

@@ -8,6 +8,8 @@ import io.lynse.query.aggregate.PageBounds;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.labelcount.LabelAggregation;
+import io.lynse.query.labelcount.LabelQuery;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.ShardStep;
 import io.lynse.query.source.ChunkReader;
@@ -15,15 +17,20 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
+import io.lynse.query.source.Pending;
+import io.lynse.query.source.Resolution;
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Computes the partial states of one aggregation on a shard. */
 final class AggregateScan extends IncrementalScan<ChunkAggregator> {
@@ -35,6 +42,7 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
     private final QueryBudget budget;
     private final @Nullable GroupPage page;
     private final @Nullable Set<String> columns;
+    private final @Nullable LabelQuery labelQuery;
 
     /** The tables that share the page's memory. It is 0 during the merge, which adds no groups. */
     private final AtomicInteger growingTables = new AtomicInteger();
@@ -65,6 +73,12 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
         reusableAggregation = aggregation.withAbsolutePanes();
         selection = plan.selection();
         columns = aggregator.columns();
+        LabelQuery labels = LabelQuery.of(plan);
+        // Other queries share the cached counts by fields, so those must be exact.
+        labelQuery =
+                labels != null && labels.needsOnlyKeys() && aggregator.countedFields() != null
+                        ? null
+                        : labels;
     }
 
     /**
@@ -116,12 +130,82 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
     }
 
     @Override
+    public boolean readsLabelTables() {
+        return labelQuery != null;
+    }
+
+    /** Answers a remote block from the label counts in its summary. */
+    @Override
+    public @Nullable Pending<Predicate<Object>> startShortcut(String stream, ChunkTree node) {
+        if (labelQuery == null
+                || !(node instanceof ChunkTree.Block block)
+                || block.index() == null
+                || block.hasDeletions()
+                || block.extent().lastSequence() > range.lastSequence()) return null;
+        Part part = partOf(block);
+        LabelAggregation labels = labelAggregation(labelQuery, part);
+        Resolution resolution = labels.resolutionFor(block.extent(), reusableAggregation);
+        if (resolution == null) return null;
+        return block.index()
+                .labelRows(resolution)
+                .map(
+                        rows ->
+                                _ -> {
+                                    if (rows.isEmpty()
+                                            || addCounts(
+                                                            part,
+                                                            table ->
+                                                                    labels.addBlock(
+                                                                            stream,
+                                                                            block.extent(),
+                                                                            rows.get(),
+                                                                            table))
+                                                    .isEmpty()) return false;
+                                    finish(block);
+                                    return true;
+                                });
+    }
+
+    /** Removes the chunks that the label table of their segment answers. */
+    private void addFromLabelTable(String stream, List<EventChunk> chunks, Part part) {
+        if (labelQuery == null) return;
+        List<EventChunk> complete =
+                chunks.stream()
+                        .filter(
+                                chunk ->
+                                        chunk.segmentKey() != null
+                                                && chunk.lastSequence() <= range.lastSequence())
+                        .toList();
+        LabelAggregation labels = labelAggregation(labelQuery, part);
+        Set<Long> answered = addCounts(part, table -> labels.addChunks(stream, complete, table));
+        chunks.removeIf(chunk -> answered.contains(chunk.firstSequence()));
+    }
+
+    private LabelAggregation labelAggregation(LabelQuery query, Part part) {
+        return new LabelAggregation(
+                query, part.range().minTimeNanos(), part.range().maxTimeNanos(), budget);
+    }
+
+    private Set<Long> addCounts(
+            Part part, Function<ChunkAggregator, LabelAggregation.Outcome> add) {
+        var answered = new HashSet<Long>();
+        part.update(
+                table -> {
+                    LabelAggregation.Outcome outcome = add.apply(table);
+                    part.addScanned(outcome.scanned());
+                    answered.addAll(outcome.answered());
+                });
+        return answered;
+    }
+
+    @Override
     public List<ScanTask<Object>> plan(
             Object worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
         Part part = partOf(leaf);
         var unread = new ArrayList<>(chunks);
         unread.removeIf(chunk -> !part.range().overlapsTimes(chunk));
         part.update(table -> unread.removeIf(chunk -> tryAddUnread(stream, chunk, part, table)));
+        addFromLabelTable(stream, unread, part);
         var tasks = new ArrayList<ScanTask<Object>>();
         for (EventChunk chunk : unread)
             tasks.add(

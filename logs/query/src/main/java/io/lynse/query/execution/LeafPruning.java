@@ -1,17 +1,19 @@
 package io.lynse.query.execution;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import io.lynse.query.source.EventChunk;
-import java.util.List;
-import io.lynse.query.transform.EventSelection;
-import java.util.ArrayList;
-import io.lynse.query.source.ChunkTree;
-import io.lynse.query.source.RemoteChunks;
+
 import io.lynse.query.budget.QueryWork;
-import java.util.function.Predicate;
 import io.lynse.query.source.ChunkCandidates;
-import io.lynse.query.transform.LabelPruning;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.Pending;
+import io.lynse.query.source.RemoteChunks;
+import io.lynse.query.transform.EventSelection;
+import io.lynse.query.transform.LabelPruning;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Lists the chunks of leaves, and removes those that cannot match. Remote leaves pass each stage
@@ -21,7 +23,7 @@ final class LeafPruning {
     /** A shorter text is probably a common word, which the filters do not rule out. */
     private static final int ID_BYTES_MIN = 16;
 
-private static final int SAMPLE_CHUNKS = 64;
+    private static final int SAMPLE_CHUNKS = 64;
 
     /** A leaf and its remaining chunks. One thread at a time uses it. */
     static final class Listing {
@@ -35,6 +37,10 @@ private static final int SAMPLE_CHUNKS = 64;
             this.stream = stream;
             this.leaf = leaf;
             this.candidates = candidates;
+        }
+
+        private boolean isPrunedByLabels() {
+            return candidates instanceof ChunkCandidates.ByLabels;
         }
 
         private Listing retain(List<EventChunk> kept) {
@@ -60,8 +66,9 @@ private static final int SAMPLE_CHUNKS = 64;
     private final EventSelection selection;
     private final LabelPruning labels;
 
-// The chunks whose filters were fetched, and those of them that remained.
-private long probedChunks; private long remainingChunks;
+    // The chunks whose filters were fetched, and those of them that remained.
+    private long probedChunks;
+    private long remainingChunks;
 
     LeafPruning(EventRange range, EventSelection selection, LabelPruning labels) {
         this.range = range;
@@ -71,18 +78,26 @@ private long probedChunks; private long remainingChunks;
 
     void pruneLocal(Listing listing) {
         try (Pending<Listing> started = startListing(listing)) {
-            started.await().removeIf(chunk -> selection.rulesOutInMemory(chunk) && range.contains(chunk));
+            started.await()
+                    .removeIf(chunk -> selection.rulesOutInMemory(chunk) && range.contains(chunk));
         }
         pruneByLabels(listing);
     }
 
-    /** @param then runs after the pruning, while the label tables are still buffered */
-    void pruneRemote(List<Listing> listings, boolean readsLabelTables, ScanWorkers<?> workers, Runnable then) {
+    /**
+     * @param then runs after the pruning, while the label tables are still buffered
+     */
+    void pruneRemote(
+            List<Listing> listings,
+            boolean readsLabelTables,
+            ScanWorkers<?> workers,
+            Runnable then) {
         workers.forEachStarted(listings, this::startListing);
         var tables = new ArrayList<Pending<?>>();
         try {
-            if (readsLabelTables || labels.isSelective())
-                for (Listing each : listings) tables.add(each.prefetch(new RemoteChunks.Part.LabelTable()));
+            for (Listing each : listings)
+                if (readsLabelTables || (labels.isSelective() && !each.isPrunedByLabels()))
+                    tables.add(each.prefetch(new RemoteChunks.Part.LabelTable()));
             if (!selection.keepsAll()) {
                 workers.forEach(listings, (_, each) -> pruneByIndex(pruneByLabels(each)));
                 pruneByFetchedFilters(listings, workers);
@@ -94,51 +109,92 @@ private long probedChunks; private long remainingChunks;
     }
 
     private Pending<Listing> startListing(Listing listing) {
-        return listing.leaf.startListing().get().map(all -> {
-            listing.chunks = listing.leaf.extent().lastSequence() <= range.lastSequence() ? all : all.stream().filter(chunk -> chunk.firstSequence() <= range.lastSequence()).toList();
-            return listing.candidates.equals(ChunkCandidates.ALL) ? listing : listing.removeIf(chunk -> !listing.candidates.includesChunk(chunk));
-        });
+        return listing.leaf
+                .startListing()
+                .get()
+                .map(
+                        all -> {
+                            listing.chunks =
+                                    listing.leaf.extent().lastSequence() <= range.lastSequence()
+                                            ? all
+                                            : all.stream()
+                                                    .filter(
+                                                            chunk ->
+                                                                    chunk.firstSequence()
+                                                                            <= range.lastSequence())
+                                                    .toList();
+                            return listing.candidates.equals(ChunkCandidates.ALL)
+                                    ? listing
+                                    : listing.removeIf(
+                                            chunk -> !listing.candidates.includesChunk(chunk));
+                        });
     }
 
     private Listing pruneByLabels(Listing listing) {
-        return listing.chunks.isEmpty() ? listing : listing.retain(labels.retain(listing.stream, listing.chunks));
+        return listing.chunks.isEmpty() || listing.isPrunedByLabels()
+                ? listing
+                : listing.retain(labels.retain(listing.stream, listing.chunks));
     }
 
     private Listing pruneByIndex(Listing listing) {
-        return listing.removeIf(chunk -> {
-            QueryWork.count(chunk.size());
-            RemoteChunks remote = chunk.remote();
-            return remote != null && remote.testIndex(chunk, stored -> selection.matchesNoRow(listing.stream, stored));
-        });
+        return listing.removeIf(
+                chunk -> {
+                    QueryWork.count(chunk.size());
+                    RemoteChunks remote = chunk.remote();
+                    return remote != null
+                            && remote.testIndex(
+                                    chunk,
+                                    stored -> selection.matchesNoRow(listing.stream, stored));
+                });
     }
 
     /** Serves the lookups that no block summary has narrowed. */
     private void pruneByFetchedFilters(List<Listing> all, ScanWorkers<?> workers) {
-        List<Listing> listings = all.stream().filter(each -> !each.chunks.isEmpty() && each.candidates.equals(ChunkCandidates.ALL)).toList();
+        List<Listing> listings =
+                all.stream()
+                        .filter(
+                                each ->
+                                        !each.chunks.isEmpty()
+                                                && (each.candidates.equals(ChunkCandidates.ALL)
+                                                        || each.isPrunedByLabels()))
+                        .toList();
         if (listings.isEmpty()) return;
-List<String> words = selection.requiredTexts().stream().map(text -> new String(text, US_ASCII)).filter(text -> text.length() >= ID_BYTES_MIN && !text.contains(" ")).toList();
-if (words.isEmpty() && !selection.requiresValue()) return;
-boolean hasId = words.stream().anyMatch(word -> word.chars().anyMatch(Character::isDigit));
-var filters = new RemoteChunks.Part.Filters(/* onlyIfKept= */ !hasId);
-// Filters cost several requests per chunk, so a sample shows first whether they rule out most chunks.
-int sampled = 0;
-for (long chunks = probedChunks; chunks < SAMPLE_CHUNKS && sampled < listings.size(); ) chunks += listings.get(sampled++).chunks.size();
-probe(listings.subList(0, sampled), filters, workers);
-if (2 * remainingChunks <= probedChunks) probe(listings.subList(sampled, listings.size()), filters, workers);
-}
+        List<String> words =
+                selection.requiredTexts().stream()
+                        .map(text -> new String(text, US_ASCII))
+                        .filter(text -> text.length() >= ID_BYTES_MIN && !text.contains(" "))
+                        .toList();
+        if (words.isEmpty() && !selection.requiresValue()) return;
+        boolean hasId = words.stream().anyMatch(word -> word.chars().anyMatch(Character::isDigit));
+        var filters = new RemoteChunks.Part.Filters(/* onlyIfKept= */ !hasId);
+        // Filters cost several requests per chunk, so a sample shows first whether they rule out
+        // most chunks.
+        int sampled = 0;
+        for (long chunks = probedChunks; chunks < SAMPLE_CHUNKS && sampled < listings.size(); )
+            chunks += listings.get(sampled++).chunks.size();
+        probe(listings.subList(0, sampled), filters, workers);
+        if (2 * remainingChunks <= probedChunks)
+            probe(listings.subList(sampled, listings.size()), filters, workers);
+    }
 
-private void probe(List<Listing> listings, RemoteChunks.Part filters, ScanWorkers<?> workers) {
-    workers.forEachStarted(listings, each -> each.prefetch(new RemoteChunks.Part.Directories(filters)));
-    workers.forEachStarted(listings, each -> each.prefetch(filters).map(fetched -> {
-        int before = each.chunks.size();
-        pruneByIndex(each);
-        if (fetched) onProbed(before, each.chunks.size());
-        return each;
-    }));
-}
+    private void probe(List<Listing> listings, RemoteChunks.Part filters, ScanWorkers<?> workers) {
+        workers.forEachStarted(
+                listings, each -> each.prefetch(new RemoteChunks.Part.Directories(filters)));
+        workers.forEachStarted(
+                listings,
+                each ->
+                        each.prefetch(filters)
+                                .map(
+                                        fetched -> {
+                                            int before = each.chunks.size();
+                                            pruneByIndex(each);
+                                            if (fetched) onProbed(before, each.chunks.size());
+                                            return each;
+                                        }));
+    }
 
-private synchronized void onProbed(int chunks, int remaining) {
-    probedChunks += chunks;
-    remainingChunks += remaining;
-}
+    private synchronized void onProbed(int chunks, int remaining) {
+        probedChunks += chunks;
+        remainingChunks += remaining;
+    }
 }

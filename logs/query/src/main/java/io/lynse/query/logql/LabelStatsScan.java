@@ -3,6 +3,7 @@ package io.lynse.query.logql;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.expression.Row;
 import io.lynse.query.logql.label.LabeledLine;
+import io.lynse.query.logql.pipeline.LabelUse;
 import io.lynse.query.logql.pipeline.LogSelection;
 import io.lynse.query.stage.AggregateStage;
 import io.lynse.query.stage.Stage;
@@ -27,12 +28,17 @@ record LabelStatsScan(boolean measuresBytes) implements LogSelection.Output {
     @Override
     public boolean write(LabeledLine line, Row row) {
         row.set(LABELS, line.streamLabels());
-        row.set(BYTES, measuresBytes ? line.lineBytes().length : 0L);
+        row.set(BYTES, measuresBytes ? line.lineSize() : 0L);
         return true;
     }
 
     @Override
     public boolean mayWrite(String field) {
         return field.equals(LABELS) || field.equals(BYTES);
+    }
+
+    @Override
+    public LabelUse labelUse() {
+        return new LabelUse(List.of(), true, BYTES);
     }
 }

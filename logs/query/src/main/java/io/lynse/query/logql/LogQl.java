@@ -52,6 +52,13 @@ public final class LogQl {
     /** For {@link #aggregate}: the size of the line in UTF-8. */
     public static final String BYTES = FieldOutput.BYTES;
 
+    /**
+     * For {@link #aggregate}: allows wrong aggregates in the groups of pushed events, because the
+     * caller reads only their keys. A label table without counts then suffices. For a shard of
+     * release 0.6.0 or older, this is an absent label.
+     */
+    public static final String KEYS_ONLY = FieldOutput.KEYS_ONLY;
+
     /** The label with the level of an entry. */
     public static final String LEVEL = DetectedLevel.LABEL;
 

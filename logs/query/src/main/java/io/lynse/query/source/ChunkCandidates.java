@@ -1,5 +1,6 @@
 package io.lynse.query.source;
 
+import java.util.Arrays;
 
 /** The chunks of one block that can have matches. */
 public interface ChunkCandidates {
@@ -14,9 +15,30 @@ public interface ChunkCandidates {
     /** Includes all chunks, or none. */
     record Constant(boolean includes) implements ChunkCandidates {
         @Override
-        public boolean includesSegment(ChunkTree.Extent segment) { return includes; }
+        public boolean includesSegment(ChunkTree.Extent segment) {
+            return includes;
+        }
 
         @Override
-        public boolean includesChunk(EventChunk chunk) { return includes; }
+        public boolean includesChunk(EventChunk chunk) {
+            return includes;
+        }
+    }
+
+    /** Exactly the chunks with a selected label set, so label tables would exclude no more. */
+    @SuppressWarnings("ArrayRecordComponent") // compared only with the constants
+    record ByLabels(long[] sortedFirstSequences) implements ChunkCandidates {
+        @Override
+        public boolean includesSegment(ChunkTree.Extent segment) {
+            int at = Arrays.binarySearch(sortedFirstSequences, segment.firstSequence());
+            return at >= 0
+                    || (~at < sortedFirstSequences.length
+                            && sortedFirstSequences[~at] <= segment.lastSequence());
+        }
+
+        @Override
+        public boolean includesChunk(EventChunk chunk) {
+            return Arrays.binarySearch(sortedFirstSequences, chunk.firstSequence()) >= 0;
+        }
     }
 }

@@ -62,7 +62,7 @@ public interface EventChunk {
      * is the chunk's {@link #firstSequence}. The events of one chunk are adjacent. A chunk is
      * listed with all its sets, or not at all.
      */
-    default @Nullable EventChunk labelTable() {
+    default @Nullable LabelRows labelTable() {
         return null;
     }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Writes the durable segment files of one replica. Thread-safe. */
@@ -24,13 +25,18 @@ public final class SegmentOutput {
     private final StreamDirectory directory;
     private final Compression compression;
     private final LongSupplier windowBytes;
+    private final BooleanSupplier countsLabels;
 
     /**
      * @param windowBytes supplies the argument of {@link SegmentFileWriter#create(Path,
      *     Compression, long)}
      */
     public SegmentOutput(
-            StreamDirectory directory, Compression compression, LongSupplier windowBytes) {
+            StreamDirectory directory,
+            Compression compression,
+            LongSupplier windowBytes,
+            BooleanSupplier countsLabels) {
+        this.countsLabels = countsLabels;
         this.windowBytes = windowBytes;
         this.directory = directory;
         this.compression = compression;
@@ -54,6 +60,7 @@ public final class SegmentOutput {
         try (SegmentFileWriter writer =
                 SegmentFileWriter.create(
                         directory.resolve(name), compression, windowBytes.getAsLong())) {
+            if (countsLabels.getAsBoolean()) writer.enableLabelCounts();
             content.writeTo(writer);
             SegmentDescription description = writer.finish();
             directory.syncFile(name);

@@ -5,8 +5,11 @@ import io.lynse.query.source.BlockIndex;
 import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.Pending;
+import io.lynse.query.source.Resolution;
 import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.segment.BlockLabels;
 import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.SegmentDescription;
 import io.lynse.streams.segment.SegmentIndex;
@@ -22,6 +25,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -108,6 +112,27 @@ public final class RemoteSummary implements BlockIndex {
         private BitSet ofSegmentWith(long sequence) {
             return Objects.requireNonNull(bySegment.floorEntry(sequence)).getValue();
         }
+    }
+
+    @Override
+    public Pending<Optional<LabelRows>> labelRows(Resolution resolution) {
+        return start(
+                SummarySection.ofLabels(resolution),
+                section -> Optional.of(BlockLabels.read(object.key(), section, resolution)),
+                Optional.empty());
+    }
+
+    @Override
+    public Pending<ChunkCandidates> findByLabels(Function<EventChunk, BitSet> selector) {
+        return start(
+                SummarySection.LABEL_TOTALS,
+                section -> {
+                    long[] chunks = BlockLabels.findChunks(object.key(), section, selector);
+                    return chunks.length == 0
+                            ? ChunkCandidates.NONE
+                            : new ChunkCandidates.ByLabels(chunks);
+                },
+                ChunkCandidates.ALL);
     }
 
     /**

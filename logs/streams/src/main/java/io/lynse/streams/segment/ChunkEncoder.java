@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Collects the events of one chunk, and encodes them as {@link ChunkDirectory} describes. */
 final class ChunkEncoder {
@@ -82,6 +83,10 @@ final class ChunkEncoder {
         next.sequences = sequences;
         next.lineHashes = lineHashes;
         return next;
+    }
+
+    Set<String> fieldNames() {
+        return columns.keySet();
     }
 
     long inputBytes() {

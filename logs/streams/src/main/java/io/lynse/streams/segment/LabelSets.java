@@ -50,6 +50,10 @@ final class LabelSets {
             return names != null;
         }
 
+        boolean hasField(String field) {
+            return names != null && names.fields.contains(field);
+        }
+
         boolean hasOtherServiceThan(LabelSet other) {
             if (!isPushed() || !other.isPushed()) return isPushed() != other.isPushed();
             var in = new ByteCursor(key, 0);

@@ -2,6 +2,9 @@ package io.lynse.streams.segment;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.EscapeMarker;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.LabelCounts;
+import io.lynse.query.source.Resolution;
 import io.lynse.streams.segment.LabelSets.LabelSet;
 import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
@@ -9,42 +12,45 @@ import io.lynse.streams.segment.codec.ByteSink;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Writes and reads the table that {@link EventChunk#labelTable} describes. The table is itself a
- * chunk, so a selector runs on it unchanged. Not thread-safe.
+ * Writes and reads the table that {@link EventChunk#labelTable} describes. It is one frame of
+ * {@link StoredLabelRows}, with counts by minute. Not thread-safe.
  */
 final class LabelTable {
-    // Bound the heap of a reader. Further chunks are not listed, so no selector skips them.
-    private static final int ROWS_MAX = 1 << 15;
+    /** Bounds the heap of a reader. Further chunks are not listed, so no selector skips them. */
     private static final int INPUT_BYTES_MAX = 4 << 20;
 
     private final ChunkEncoder encoder = new ChunkEncoder();
     private final LogEvent event = new LogEvent();
-    private int rows;
+    private final List<RowCounts> rows = new ArrayList<>();
+    private int cells;
 
     /** Lists all label sets of a chunk, unless one of its events has no pushed labels. */
-    void add(ChunkEntry chunk, Collection<LabelSet> sets) {
-        if (rows >= ROWS_MAX
+    void add(ChunkEntry chunk, Map<LabelSet, RowCounts> sets) {
+        if (rows.size() >= StoredLabelRows.ROWS_MAX
                 || encoder.inputBytes() >= INPUT_BYTES_MAX
-                || !sets.stream().allMatch(LabelSet::isPushed)) return;
-        for (LabelSet set : sets.stream().sorted(LabelSet.ORDER).toList())
-            encoder.add(++rows, set.toEvent(event).setTime(chunk.firstSequence()));
+                || !sets.keySet().stream().allMatch(LabelSet::isPushed)) return;
+        boolean keepsCounts = cells < StoredLabelRows.CELLS_MAX;
+        for (var set :
+                sets.entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey(LabelSet.ORDER))
+                        .toList()) {
+            rows.add(keepsCounts ? set.getValue() : new RowCounts());
+            cells += rows.getLast().size();
+            encoder.add(rows.size(), set.getKey().toEvent(event).setTime(chunk.firstSequence()));
+        }
     }
 
     /** Returns the table's frame, or no bytes if it lists no chunk. */
     ByteSink encode() {
         var out = new ByteSink();
-        if (rows == 0) return out;
-        var chunk = new ByteSink();
+        if (rows.isEmpty()) return out;
         var content = new ByteSink();
-        // Every selector reads the table, so it has the faster codec.
-        encoder.encode(new FrameWriter(Compression.LZ4), chunk).writeTo(content);
-        content.write(chunk.array(), 0, chunk.size());
+        StoredLabelRows.write(encoder, rows, /* hasLevels= */ false, content);
         FrameWriter.writePlain(content, out);
         return out;
     }
@@ -54,41 +60,27 @@ final class LabelTable {
      *
      * @param escapes the same instance for each read of this table
      */
-    static SegmentChunk read(SegmentInput segment, ByteRange range, EscapeMarker.Cache escapes) {
+    static StoredLabelRows read(SegmentInput segment, ByteRange range, EscapeMarker.Cache escapes) {
         ByteCursor in = new FrameReader(segment).read(range.offset(), range.bytes());
-        ChunkEntry entry = ChunkEntry.readFrom(in);
-        var input = new HeapSegmentInput(segment.name(), in.array().length, 0, in.array());
-        var description =
-                new SegmentDescription(
-                        entry.bytes(),
-                        0,
-                        1,
-                        entry.events(),
-                        0,
-                        entry.minTimeNanos(),
-                        entry.maxTimeNanos(),
-                        entry.firstSequence(),
-                        entry.lastSequence(),
-                        entry.eventHash());
-        return new SegmentChunk(
-                SegmentFile.open(input, description, _ -> {}),
-                in.position(),
-                entry,
-                DirectoryCache.NO_KEY,
-                escapes,
-                IdFilterCache.Slot.disabled());
+        return new StoredLabelRows(segment.name(), in, Resolution.MINUTE, escapes);
     }
 
-    /** Returns the label sets of each listed chunk, by its first sequence number. */
-    static Map<Long, List<LabelSet>> setsByChunk(@Nullable SegmentChunk table) {
-        var byChunk = new HashMap<Long, List<LabelSet>>();
+    /** Returns the rows of each listed chunk, by its first sequence number. */
+    static Map<Long, Map<LabelSet, RowCounts>> rowsByChunk(@Nullable StoredLabelRows table) {
+        var byChunk = new HashMap<Long, Map<LabelSet, RowCounts>>();
         if (table == null) return byChunk;
         var sets = new LabelSets();
-        new ChunkDecoder(table)
+        LabelCounts counts = table.counts();
+        new ChunkDecoder(table.sets())
                 .forEachEvent(
-                        (_, row) ->
-                                byChunk.computeIfAbsent(row.timeNanos(), _ -> new ArrayList<>())
-                                        .add(sets.ofPushed(row)));
+                        (sequence, row) ->
+                                byChunk.computeIfAbsent(row.timeNanos(), _ -> new HashMap<>())
+                                        .put(
+                                                sets.ofPushed(row),
+                                                counts == null
+                                                        ? new RowCounts()
+                                                        : RowCounts.copyOf(
+                                                                counts, (int) sequence - 1)));
         return byChunk;
     }
 }

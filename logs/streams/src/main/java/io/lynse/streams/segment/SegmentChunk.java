@@ -4,6 +4,7 @@ import io.lynse.query.source.AnsiFreeChunkReader;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.RequiredText;
 import io.lynse.query.source.RequiredValue;
 import io.lynse.query.source.SegmentKey;
@@ -132,7 +133,7 @@ record SegmentChunk(
     }
 
     @Override
-    public @Nullable EventChunk labelTable() {
+    public @Nullable LabelRows labelTable() {
         return file.readForQuery(() -> Optional.ofNullable(file.labelTable())).orElse(null);
     }
 }

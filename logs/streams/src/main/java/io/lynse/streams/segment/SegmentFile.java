@@ -187,7 +187,7 @@ public final class SegmentFile implements AutoCloseable {
         return key;
     }
 
-    @Nullable SegmentChunk labelTable() {
+    @Nullable StoredLabelRows labelTable() {
         ByteRange range =
                 SegmentFormat.labelTable(
                         index().stream().map(SegmentChunk::entry).toList(), description.bytes());

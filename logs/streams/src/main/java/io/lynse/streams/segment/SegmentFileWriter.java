@@ -17,10 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.zip.CRC32;
 
@@ -39,7 +38,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     private final Path path;
     private final long windowBytes;
     private final LabelTable labels = new LabelTable();
-    private final Set<LabelSet> pendingLabels = new HashSet<>();
+    private final Map<LabelSet, RowCounts> pendingLabels = new HashMap<>();
     private final FileChannel channel;
     private final FrameWriter frames;
     private final CRC32 crc = new CRC32();
@@ -51,6 +50,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     private EventClusters window = new EventClusters();
     private long decodedBytes;
     private long length;
+    private boolean countsLabels;
     private boolean finished;
 
     private SegmentFileWriter(Path path, Compression compression, long windowBytes)
@@ -90,6 +90,11 @@ public final class SegmentFileWriter implements AutoCloseable {
         return writer;
     }
 
+    /** Adds counts to the label table. Must be called before the first event is added. */
+    public void enableLabelCounts() {
+        countsLabels = true;
+    }
+
     /** Adds the events of a batch, which have consecutive sequence numbers. */
     public void add(long firstSequence, EventBatch batch) throws IOException {
         if (clusters()) add(batch, index -> firstSequence + index);
@@ -124,9 +129,16 @@ public final class SegmentFileWriter implements AutoCloseable {
         for (int index = events.from(); index < events.to(); ) {
             events.batch().reader(index).next(event);
             addEvent(events.firstSequence() + index - events.from(), event);
-            if (index == events.from() || pendingLabels.isEmpty())
-                pendingLabels.add(events.labels());
-            index = pending.addRepeats(events.batch(), index + 1, events.to(), run);
+            int end = pending.addRepeats(events.batch(), index + 1, events.to(), run);
+            RowCounts counts = pendingLabels.computeIfAbsent(events.labels(), _ -> new RowCounts());
+            if (countsLabels && events.labels().isPushed()) {
+                for (int at = index; at < end; at++)
+                    counts.add(
+                            events.batch()
+                                    .readRaw(at, event)
+                                    .setTime(events.batch().timeNanos(at)));
+            }
+            index = end;
         }
     }
 
@@ -149,7 +161,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     }
 
     private void addChunks(SegmentFile source, List<DeletedEvents> deleted) throws IOException {
-        Map<Long, List<LabelSet>> listed = LabelTable.setsByChunk(source.labelTable());
+        Map<Long, Map<LabelSet, RowCounts>> listed = LabelTable.rowsByChunk(source.labelTable());
         boolean isLarge =
                 source.description().rawBytes() >= windowBytes / RECLUSTERED_DIVISOR
                         || source.description().events()
@@ -157,7 +169,7 @@ public final class SegmentFileWriter implements AutoCloseable {
         for (SegmentChunk chunk : source.index()) {
             long count =
                     DeletedEvents.count(deleted, chunk, () -> new ChunkDecoder(chunk).sequences());
-            List<LabelSet> sets = listed.getOrDefault(chunk.firstSequence(), List.of());
+            Map<LabelSet, RowCounts> sets = listed.getOrDefault(chunk.firstSequence(), Map.of());
             if (count == 0 && (sets.isEmpty() ? !ChunkEncoder.isSmall(chunk.entry()) : isLarge)) {
                 copy(chunk);
                 labels.add(chunk.entry(), sets);
@@ -207,6 +219,8 @@ public final class SegmentFileWriter implements AutoCloseable {
     private void writePendingChunk() throws IOException {
         if (pending.isEmpty()) return;
         entries.add(pending.encode(frames, encoded, clusters()));
+        if (RowCounts.mayHaveMetadata(pending.fieldNames()))
+            pendingLabels.values().forEach(RowCounts::markHiddenMetadata);
         labels.add(entries.getLast(), pendingLabels);
         pendingLabels.clear();
         write(encoded);

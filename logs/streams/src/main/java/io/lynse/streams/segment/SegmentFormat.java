@@ -17,7 +17,7 @@ import java.util.List;
  * <pre>
  * file   = header { chunk } [ labels ] index footer
  * header = "LYNSESEG" version:u32 crc
- * labels = frame( entry chunk )                  from version 2; see LabelTable
+ * labels = frame( rows )                         from version 2; see LabelTable
  * index  = frame( chunkCount { entry } )
  * entry  = bytes directoryBytes crc32c:u32 events rawBytes inputBytes
  *          minTime:i64 maxTime:i64 firstSequence lastSequence eventHash:i64

@@ -1,11 +1,10 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.RequiredText;
-import io.lynse.query.source.RequiredValue;
+import io.lynse.query.source.LabelRows;
+import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.SegmentKey;
 import io.lynse.streams.segment.codec.ByteSink;
 
@@ -14,11 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** The chunk index of a remote segment. Thread-safe. */
 public final class SegmentIndex {
@@ -27,20 +23,20 @@ public final class SegmentIndex {
     private static final long OVERHEAD_BYTES_MAX = 32;
 
     /** Supplies the bytes of one segment to one request. */
-public interface ChunkSource extends RemoteChunks {
-    /** Returns an input for one thread that reads the frames of one chunk. */
-    SegmentInput open(int chunk);
+    public interface ChunkSource extends RemoteChunks {
+        /** Returns an input for one thread that reads the frames of one chunk. */
+        SegmentInput open(int chunk);
 
-    SegmentInput openLabels();
+        SegmentInput openLabels();
 
-    /** Reports that a reader has added to the chunk's {@link SegmentIndex#escapes}. */
-    void onEscapesFound(int chunk);
+        /** Reports that a reader has added to the chunk's {@link SegmentIndex#escapes}. */
+        void onEscapesFound(int chunk);
 
-    SegmentKey key();
+        SegmentKey key();
 
-    /** Returns the exception that fails the query. */
-    RuntimeException onCorruption(CorruptSegmentException corruption);
-}
+        /** Returns the exception that fails the query. */
+        RuntimeException onCorruption(CorruptSegmentException corruption);
+    }
 
     private final SegmentDescription description;
     private final List<ChunkEntry> entries;
@@ -48,7 +44,7 @@ public interface ChunkSource extends RemoteChunks {
     private final long firstCacheKey;
     private final ByteRange labels;
     private final EscapeMarker.Cache labelEscapes = new EscapeMarker.Cache();
-    
+
     private final List<EscapeMarker.Cache> escapes;
 
     private SegmentIndex(SegmentDescription description, List<ChunkEntry> entries) {
@@ -62,7 +58,7 @@ public interface ChunkSource extends RemoteChunks {
         }
         labels = SegmentFormat.labelTable(entries, description.bytes());
         firstCacheKey = DirectoryCache.newKeys(entries.size());
-        
+
         escapes = entries.stream().map(_ -> new EscapeMarker.Cache()).toList();
     }
 
@@ -125,15 +121,20 @@ public interface ChunkSource extends RemoteChunks {
                 DirectoryCache.get(stored(chunk, input, _ -> {}), new FrameReader(input)));
     }
 
-    public EscapeMarker.Cache escapes(int chunk) { return escapes.get(chunk); }
+    public EscapeMarker.Cache escapes(int chunk) {
+        return escapes.get(chunk);
+    }
 
-/** Returns a chunk that reads from the input. */
-public EventChunk chunk(int chunk, SegmentInput input) { return stored(chunk, input, _ -> {}); }
+    /** Returns a chunk that reads from the input. */
+    public EventChunk chunk(int chunk, SegmentInput input) {
+        return stored(chunk, input, _ -> {});
+    }
 
-/** Returns the position of a remote chunk in its segment. */
-public static int numberOf(EventChunk chunk) {
-    return ((LocatedChunk) (chunk instanceof MaskedChunk masked ? masked.stored() : chunk)).chunk;
-}
+    /** Returns the position of a remote chunk in its segment. */
+    public static int numberOf(EventChunk chunk) {
+        return ((LocatedChunk) (chunk instanceof MaskedChunk masked ? masked.stored() : chunk))
+                .chunk;
+    }
 
     /** Frees the cached directories of the chunks, which were read from the input. */
     public void evictDirectories(SegmentInput input) {
@@ -197,29 +198,43 @@ public static int numberOf(EventChunk chunk) {
         }
 
         @Override
-public ChunkReader open() {
-    SegmentChunk stored = stored();
-    int known = stored.escapes().toBits();
-    return stored.open(() -> {
-        if (stored.escapes().toBits() != known) source.onEscapesFound(chunk);
-    });
-}
+        public ChunkReader open() {
+            SegmentChunk stored = stored();
+            int known = stored.escapes().toBits();
+            return stored.open(
+                    () -> {
+                        if (stored.escapes().toBits() != known) source.onEscapesFound(chunk);
+                    });
+        }
 
-@Override
-public SegmentKey segmentKey() { return source.key(); }
+        @Override
+        public SegmentKey segmentKey() {
+            return source.key();
+        }
 
-@Override
-public RemoteChunks remote() { return source; }
+        @Override
+        public RemoteChunks remote() {
+            return source;
+        }
 
-@Override
-public @Nullable EventChunk labelTable() {
-    return labels.bytes() == 0 ? null : LabelTable.read(source.openLabels(), labels, labelEscapes);
-}
+        @Override
+        public @Nullable LabelRows labelTable() {
+            return labels.bytes() == 0
+                    ? null
+                    : LabelTable.read(source.openLabels(), labels, labelEscapes);
+        }
 
-void forEachEvent(ChunkEvents.Visitor visitor) { ChunkEvents.forEach(stored(), visitor); }
+        void forEachEvent(ChunkEvents.Visitor visitor) {
+            ChunkEvents.forEach(stored(), visitor);
+        }
 
-private SegmentChunk stored() {
-    return SegmentIndex.this.stored(chunk, source.open(chunk), corruption -> { throw source.onCorruption(corruption); });
-}
-}
+        private SegmentChunk stored() {
+            return SegmentIndex.this.stored(
+                    chunk,
+                    source.open(chunk),
+                    corruption -> {
+                        throw source.onCorruption(corruption);
+                    });
+        }
+    }
 }

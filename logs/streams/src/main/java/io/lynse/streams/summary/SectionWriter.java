@@ -10,4 +10,7 @@ public interface SectionWriter {
     void add(SegmentFile segment) throws IOException;
 
     void finish(SummaryOutput out) throws IOException;
+
+    /** Releases the memory of the writer, whether or not it has finished. */
+    default void close() {}
 }

@@ -18,7 +18,7 @@ public final class SummaryWriter {
      * @param scratch a file that does not exist yet, and that the caller deletes
      */
     public SummaryWriter(Path scratch) {
-        writers = List.of(new IdIndexWriter(scratch));
+        writers = List.of(new LabelSections(), new IdIndexWriter(scratch));
     }
 
     /** Reads the next segment of the block. */
@@ -36,5 +36,10 @@ public final class SummaryWriter {
             for (SectionWriter writer : writers) writer.finish(out);
             return out.object();
         }
+    }
+
+    /** Releases the memory of the sections. */
+    public void close() {
+        writers.forEach(SectionWriter::close);
     }
 }

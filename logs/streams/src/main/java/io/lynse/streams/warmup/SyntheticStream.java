@@ -134,6 +134,7 @@ final class SyntheticStream implements EventSource, AutoCloseable {
             batch.add(event.setTime(1_000_003L * number));
         }
         try (var writer = SegmentFileWriter.create(path, compression, Long.MAX_VALUE)) {
+            writer.enableLabelCounts();
             writer.add(MEMTABLE_EVENTS + 1L, EventBatch.parse(batch.toBytes()));
             return writer.finish();
         }

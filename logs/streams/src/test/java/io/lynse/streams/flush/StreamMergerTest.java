@@ -29,7 +29,7 @@ class StreamMergerTest {
                 var merger =
                         new StreamMerger(
                                 new StreamTable(directory, cache, null),
-                                new SegmentOutput(directory, Compression.LZ4, () -> 0),
+                                new SegmentOutput(directory, Compression.LZ4, () -> 0, () -> false),
                                 1,
                                 pool.newGroup(),
                                 new StreamCounters())) {

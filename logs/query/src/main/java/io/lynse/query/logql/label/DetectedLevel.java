@@ -23,6 +23,12 @@ import java.util.regex.Pattern;
 public final class DetectedLevel {
     public static final String LABEL = "detected_level";
 
+    /**
+     * Block summaries store levels with this number. Increase it whenever the level of a stored
+     * event changes, so that queries ignore the older levels.
+     */
+    public static final int RULES_VERSION = 1;
+
     private static final int SEARCHED_CHARS_MAX = 256;
     private static final List<String> FIELDS =
             List.of(

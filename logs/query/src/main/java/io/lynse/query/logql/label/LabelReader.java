@@ -25,6 +25,12 @@ final class LabelReader {
 
     /** Returns the label of one event, or null. */
     @Nullable String read(int row) {
+        String value = readInputs(row);
+        return value == null ? fallback(row) : value;
+    }
+
+    /** Returns the value of the first input that gives one, or null. */
+    @Nullable String readInputs(int row) {
         for (int i = 0; i < columns.length; i++) {
             LabelSource.Input input = source.inputs().get(i);
             if (i == openedColumns) {
@@ -36,7 +42,7 @@ final class LabelReader {
                     column == null ? null : input.reading().apply(column.value(column.code(row)));
             if (value != null) return value;
         }
-        return fallback(row);
+        return null;
     }
 
     /** Returns the label of an event for which no input gives a value. */

@@ -8,6 +8,7 @@ import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.expression.Row;
 import io.lynse.query.expression.Values;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.CountedReader;
 import io.lynse.query.source.LineTemplate;
 
 import org.jspecify.annotations.Nullable;
@@ -90,8 +91,13 @@ public final class LabeledLine {
         return line;
     }
 
-    public byte[] lineBytes() {
-        return line().getBytes(StandardCharsets.UTF_8);
+    /**
+     * Returns the size of the line in UTF-8, or the total size if the row stands for many events.
+     */
+    public long lineSize() {
+        return row.reader() instanceof CountedReader counted
+                ? counted.lineBytes()
+                : line().getBytes(StandardCharsets.UTF_8).length;
     }
 
     public void setLine(String text) {

@@ -83,9 +83,27 @@ public record StoredLabel(String name, boolean inSelector) implements DerivedKey
                 inSelector && !name.equals(DetectedLevel.LABEL) && !name.equals(TENANT);
         ChunkFilter byLabel =
                 usesLabelTable ? ChunkFilter.ofLabels(step) : ChunkFilter.ofChunks(step);
-        return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name)
+        return onlyValue != null && matchesRequestSource(onlyValue)
                 ? byLabel.or(SourceMatcher.filter(name, onlyValue))
                 : byLabel;
+    }
+
+    /** Returns whether the {@link #filter} also accepts events by the source of their request. */
+    public boolean matchesRequestSource(@Nullable String onlyValue) {
+        return inSelector && onlyValue != null && SourceMatcher.isNamedBy(name);
+    }
+
+    /** Returns whether the stream and the pushed labels of an event always determine this label. */
+    public boolean followsFromLabelSet() {
+        return !name.equals(DetectedLevel.LABEL)
+                && (inSelector || name.equals(TENANT) || DERIVED.contains(name));
+    }
+
+    /** Returns those of the rows whose client did not send this name as a stream label. */
+    public BitSet findUnsent(String stream, ChunkReader reader, BitSet rows) {
+        return new ChunkLabels(stream, reader)
+                .partition(rows, scheme -> scheme.wasSent(name))
+                .getOrDefault(false, new BitSet());
     }
 
     /** Returns whether only a stored field of this spelling can supply the label. */

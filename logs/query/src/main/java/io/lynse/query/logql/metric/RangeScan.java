@@ -10,6 +10,7 @@ import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Labels;
 import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.pipeline.LabelFilter;
+import io.lynse.query.logql.pipeline.LabelUse;
 import io.lynse.query.logql.pipeline.LineError;
 import io.lynse.query.logql.pipeline.LogSelection;
 import io.lynse.query.logql.pipeline.PipelineOptimizer;
@@ -209,7 +210,7 @@ public final class RangeScan {
                 else if (!value.isNaN() || !range.function().ignoresNaN()) sample = value;
                 if (!unwrap.filters().apply(line)) return false;
             } else if (!onlyCounts) {
-                sample = (long) line.lineBytes().length;
+                sample = line.lineSize();
             }
             String error = line.find(LabeledLine.ERROR);
             if (error != null && !accepts(error)) throw pipelineError(line);
@@ -217,6 +218,13 @@ public final class RangeScan {
             row.set(PANE, pane);
             if (!onlyCounts) row.set(SAMPLE, sample);
             return true;
+        }
+
+        @Override
+        public @Nullable LabelUse labelUse() {
+            return range.unwrap() == null && range.grouping().keepsNames()
+                    ? LabelUse.inPipeline(wantedNames, SAMPLE)
+                    : null;
         }
 
         private boolean accepts(String error) {

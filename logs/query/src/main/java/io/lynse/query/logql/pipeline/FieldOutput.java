@@ -4,6 +4,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.query.expression.Row;
 import io.lynse.query.logql.label.LabeledLine;
 import io.lynse.query.logql.label.Labels;
+import io.lynse.query.logql.label.StoredLabel;
 
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
 public record FieldOutput(List<String> labels, boolean writesLine) implements LogSelection.Output {
     public static final String STREAM = "__stream__";
     public static final String BYTES = "__bytes__";
+    public static final String KEYS_ONLY = "__keys_only__";
 
     public FieldOutput(List<String> labels, LogSelection selection) {
         this(List.copyOf(labels), selection.changesText());
@@ -29,7 +31,7 @@ public record FieldOutput(List<String> labels, boolean writesLine) implements Lo
     private static Object value(String name, LabeledLine line) {
         return switch (name) {
             case STREAM -> Labels.of(line.streamLabels()).text();
-            case BYTES -> (long) line.lineBytes().length;
+            case BYTES -> line.lineSize();
             default -> line.streamLabel(name);
         };
     }
@@ -42,5 +44,13 @@ public record FieldOutput(List<String> labels, boolean writesLine) implements Lo
     @Override
     public boolean mayWrite(String field) {
         return labels.contains(field) || (writesLine && field.equals(LogEvent.RAW));
+    }
+
+    @Override
+    public LabelUse labelUse() {
+        return new LabelUse(
+                labels.stream().map(StoredLabel::inSelector).toList(),
+                labels.contains(STREAM),
+                labels.contains(BYTES) ? BYTES : null);
     }
 }

@@ -47,6 +47,11 @@ public final class LogSelection {
         default boolean dropsRows() {
             return false;
         }
+
+        /** Returns null if the output can read more than a {@link LabelUse} allows. */
+        default @Nullable LabelUse labelUse() {
+            return null;
+        }
     }
 
     private final List<LabelFilter.Text> selector;
@@ -62,12 +67,25 @@ public final class LogSelection {
         selector.stream()
                 .filter(each -> !each.test().equals(LabelFilter.Text.ANY_VALUE))
                 .sorted(Comparator.comparingInt(LogSelection::cost))
-                .map(
-                        each ->
-                                StoredLabel.inSelector(each.name())
-                                        .filter(each.onlyValue(), each.test()))
-                .forEach(filter -> filters.add(new ChunkStage(filter)));
+                .forEach(each -> filters.add(matcherStage(each)));
         steps.forEach(this::add);
+    }
+
+    private static ChunkStage matcherStage(LabelFilter.Text matcher) {
+        StoredLabel label = StoredLabel.inSelector(matcher.name());
+        return new ChunkStage(
+                label.filter(matcher.onlyValue(), matcher.test()),
+                label.matchesRequestSource(matcher.onlyValue())
+                        ? null
+                        : new LabelUse(List.of(label), false, null));
+    }
+
+    /** Returns null unless the stage belongs to a selection, and needs no line and no field. */
+    public static @Nullable LabelUse labelUse(Stage stage) {
+        if (stage instanceof ChunkStage filter) return filter.labelUse;
+        return stage instanceof LineStage line && line.steps.isEmpty()
+                ? line.output.labelUse()
+                : null;
     }
 
     /** An equality can rule out a whole chunk, and the level can need the line. */
@@ -88,8 +106,12 @@ public final class LogSelection {
                             addLineFilter(lines);
                     default -> null;
                 };
+        LabelUse use =
+                step instanceof LabelFilter labels
+                        ? LabelUse.inPipeline(labels.labelsRead(), null)
+                        : null;
         if (filter == null) rowSteps.add(step);
-        else filters.add(new ChunkStage(filter));
+        else filters.add(new ChunkStage(filter, use));
     }
 
     /** Returns the part of the filter that runs on whole chunks. */
@@ -147,7 +169,8 @@ public final class LogSelection {
         if (!lineTests.isEmpty())
             all.add(
                     new ChunkStage(
-                            ChunkFilter.ofRows(row -> passes(lineTests, new LabeledLine(row)))));
+                            ChunkFilter.ofRows(row -> passes(lineTests, new LabeledLine(row))),
+                            null));
         return all;
     }
 
@@ -166,7 +189,8 @@ public final class LogSelection {
         return stages;
     }
 
-    private record ChunkStage(ChunkFilter chunkFilter) implements RowStage {
+    private record ChunkStage(ChunkFilter chunkFilter, @Nullable LabelUse labelUse)
+            implements RowStage {
         @Override
         public @Nullable Collection<String> reads() {
             return null;
