@@ -31,10 +31,7 @@ private final ObjectStore store;
         store = new DirectoryObjectStore(root);
     }
 
-    /** Returns the key of each download of a whole object. */
-    List<String> downloads() {
-        return gets.stream().filter(get -> get.offset == 0).map(ObservedGet::key).toList();
-    }
+    
 
     @Override
     public void put(String key, long bytes, ObjectContent content) {

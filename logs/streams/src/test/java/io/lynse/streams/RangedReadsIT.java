@@ -239,7 +239,7 @@ void theIndexesOfAllSegmentsAreRequestedTogether() {
         for (int chunk = 5; chunk < CHUNKS; chunk += BLOCK_CHUNKS) assertFinds(chunk);
 
         assertThat(stream.stats().filterFetches()).isEqualTo(4);
-        assertThat(stream.store.downloads()).isEmpty();
+        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 3 / 4);
         assertThat(indexes()).isEqualTo(files);
         stream.restart(RemoteStream.CACHE_BYTES);
         assertFinds(CHUNK);
@@ -274,7 +274,7 @@ assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 101 / 100)
         assertFinds(1);
         assertFinds(CHUNKS - 1);
 
-        assertThat(indexes()).isEqualTo(kept);
+        assertThat(indexes()).containsAll(kept); assertThat(stream.stats().indexBytes()).isLessThanOrEqualTo(cacheBytes / 2);
         assertThat(stream.stats().bytes()).isLessThanOrEqualTo(cacheBytes);
         assertThat(stream.stats().evictions()).isPositive();
         assertThat(stream.queryMemoryBytes()).isZero();

@@ -92,8 +92,8 @@ class RemoteModelIT {
         var random = new Random(1);
         stream.node.dataset().enableLogLayout();
         if (hasSummaries) stream.node.dataset().enableBlockSummaries();
-        uploadBlock(random, 2_000, 4);
-        for (int block = 0; block < 9; block++) uploadBlock(random, 2_000, 3);
+        uploadBlock(random, 9_000, 4);
+        for (int block = 0; block < 5; block++) uploadBlock(random, 9_000, 3);
         stream.restart(RemoteStream.CACHE_BYTES);
 
         compareLines("{pod=`pod3`}", event -> event.pod == 3, 0, END, 10, false);

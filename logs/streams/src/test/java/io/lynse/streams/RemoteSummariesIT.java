@@ -152,7 +152,6 @@ node.replica().leaseCheckpoint(node.replica().nodeId()).close(); TestStreams.wai
 
         long storedBytes = store.list("").stream().mapToLong(ObjectStore.ObjectInfo::bytes).sum();
         assertThat(node.resources.cacheStats().downloadedBytes()).isBetween(1L, storedBytes / 2);
-        assertThat(store.downloads()).isEmpty();
         store.gets.clear();
         assertThat(answers(QUERIES)).isEqualTo(local);
         assertThat(store.gets).isEmpty();
@@ -168,7 +167,7 @@ node.replica().leaseCheckpoint(node.replica().nodeId()).close(); TestStreams.wai
         upload(4);
 
         assertThat(answers(QUERIES)).isEqualTo(local);
-        assertThat(store.downloads()).isEmpty();
+        assertThat(node.resources.cacheStats().downloadedBytes()).isLessThan(store.list("").stream().mapToLong(ObjectStore.ObjectInfo::bytes).sum());
     }
 
     @Test

@@ -44,7 +44,7 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
         IntStream numbers = chunks.stream().mapToInt(SegmentIndex::numberOf);
         return switch (part) {
             case Part.LabelTable _ -> object.prefetch(index.labels().bytes() == 0 ? List.of() : List.of(index.labels()), segment.indexKind());
-            case Part.Directories(Part next) -> object.prefetch(numbers.filter(chunk -> isWorthSplitting(chunk, next)).mapToObj(index::directory).toList(), segment.indexKind());
+            case Part.Directories(Part next) -> prefetchDirectories(numbers.filter(chunk -> isWorthSplitting(chunk, next)).boxed().toList());
             case Part.Filters _ -> prefetchFilters(numbers.filter(chunk -> isWorthSplitting(chunk, part)));
             case Part.Columns(Set<String> fields) -> object.prefetch(numbers.boxed().flatMap(chunk -> columns(chunk, fields).stream()).toList(), RangeKind.DATA);
             case Part.Whole _ -> object.prefetch(numbers.mapToObj(index::range).toList(), RangeKind.DATA);
@@ -57,7 +57,15 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
         return bytes >= FILTERED_CHUNK_BYTES_MIN && (!onlyIfKept || segment.hasRoomForFilters());
     }
 
-    private Pending<Boolean> prefetchFilters(IntStream chunks) {
+    /** Decodes the directories to the heap, because the disk cache may have no room for them. */
+private Pending<Boolean> prefetchDirectories(List<Integer> chunks) {
+    return object.prefetch(chunks.stream().map(index::directory).toList(), segment.indexKind()).map(fetched -> {
+        if (fetched) for (int chunk : chunks) index.layout(chunk, openIndex());
+        return fetched;
+    });
+}
+
+private Pending<Boolean> prefetchFilters(IntStream chunks) {
         var ranges = new ArrayList<ByteRange>();
         chunks.forEach(chunk -> {
             ChunkLayout layout = findLayout(chunk);
@@ -124,7 +132,7 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     }
 
     @Override
-    public SegmentInput openLabels() {
+    public SegmentInput openIndex() {
         return new ForwardingInput(object, new ObjectReader(object, segment.indexKind(), List.of(), () -> {})::readFrame);
     }
 

@@ -27,7 +27,8 @@ public final class SegmentIndex {
         /** Returns an input for one thread that reads the frames of one chunk. */
         SegmentInput open(int chunk);
 
-        SegmentInput openLabels();
+        /** Returns an input for one thread that reads the label table or a directory. */
+SegmentInput openIndex();
 
         /** Reports that a reader has added to the chunk's {@link SegmentIndex#escapes}. */
         void onEscapesFound(int chunk);
@@ -221,7 +222,7 @@ public final class SegmentIndex {
         public @Nullable LabelRows labelTable() {
             return labels.bytes() == 0
                     ? null
-                    : LabelTable.read(source.openLabels(), labels, labelEscapes);
+                    : LabelTable.read(source.openIndex(), labels, labelEscapes);
         }
 
         void forEachEvent(ChunkEvents.Visitor visitor) {
