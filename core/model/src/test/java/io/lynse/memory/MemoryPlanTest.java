@@ -79,7 +79,12 @@ class MemoryPlanTest {
         assertThat(plan.concurrency())
                 .isEqualTo(
                         new MemoryPlan.Concurrency(
-                                flushes, merges, 3 * factor, 2 * factor, 4 * factor, 32 + 32 * factor));
+                                flushes,
+                                merges,
+                                3 * factor,
+                                2 * factor,
+                                4 * factor,
+                                32 + 32 * factor));
         assertThat(plan.bytesMax(MemoryUse.LOG_MEMTABLES)).isEqualTo(logMib * MIB);
         assertThat(plan.bytesMax(MemoryUse.OFF_HEAP_VECTOR_MEMTABLES)).isEqualTo(vectorMib * MIB);
     }

@@ -158,7 +158,8 @@ class LongRetentionIT {
         List<String> events = stream.node.events("main");
         try (EventView view = stream.node.dataset().view()) {
             List<EventChunk> before = view.chunks("main", 0, Long.MAX_VALUE, 0);
-            stream.node.resources.cache.evict(Long.MAX_VALUE); stream.store.gets.clear();
+            stream.node.resources.cache.evict(Long.MAX_VALUE);
+            stream.store.gets.clear();
 
             MemoryAccount other = MemoryPool.ofThisProcess().open(MemoryUse.LOG_MEMTABLES);
             other.set(1L << 50);

@@ -1,17 +1,17 @@
 package io.lynse.streams;
 
-import java.io.UncheckedIOException;
-import java.util.function.BiFunction;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.objectstore.store.ObjectStore;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** A directory store that records its reads. */
@@ -20,18 +20,15 @@ final class ObservedStore implements ObjectStore {
 
     final Queue<ObservedGet> gets = new ConcurrentLinkedQueue<>();
     volatile Consumer<ObservedGet> beforeGet = _ -> {};
-    
 
-/** Can replace the response to a range request. */
-volatile BiFunction<ObservedGet, byte[], byte[]> onRange = (_, bytes) -> bytes;
+    /** Can replace the response to a range request. */
+    volatile BiFunction<ObservedGet, byte[], byte[]> onRange = (_, bytes) -> bytes;
 
-private final ObjectStore store;
+    private final ObjectStore store;
 
     ObservedStore(Path root) {
         store = new DirectoryObjectStore(root);
     }
-
-    
 
     @Override
     public void put(String key, long bytes, ObjectContent content) {
@@ -47,15 +44,17 @@ private final ObjectStore store;
     }
 
     @Override
-public InputStream get(String key, long offset, long bytes) {
-    try (InputStream in = get(key, offset)) {
-        return new ByteArrayInputStream(onRange.apply(new ObservedGet(key, offset), in.readNBytes(Math.toIntExact(bytes))));
-    } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
+    public InputStream get(String key, long offset, long bytes) {
+        try (InputStream in = get(key, offset)) {
+            return new ByteArrayInputStream(
+                    onRange.apply(
+                            new ObservedGet(key, offset), in.readNBytes(Math.toIntExact(bytes))));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
-}
 
-@Override
+    @Override
     public List<ObjectInfo> list(String prefix) {
         return store.list(prefix);
     }

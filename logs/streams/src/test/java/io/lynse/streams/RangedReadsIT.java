@@ -7,9 +7,6 @@ import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
-import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.EventView;
 import io.lynse.wire.v1.DropStream;
 
 import org.junit.jupiter.api.AfterAll;
@@ -199,23 +196,24 @@ class RangedReadsIT {
 
     @Test
     void aScanDoesNotEvictTheChunkOfARepeatedLookup() {
-    stream.restart(storedBytes / 2);
-    assertFinds(CHUNK);
-    assertFinds(CHUNK);
+        stream.restart(storedBytes / 2);
+        assertFinds(CHUNK);
+        assertFinds(CHUNK);
 
-    assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
+        assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
 
-    assertThat(stream.stats().evictions()).isPositive();
-    assertSendsNoRequest(() -> assertFinds(CHUNK));
-}
+        assertThat(stream.stats().evictions()).isPositive();
+        assertSendsNoRequest(() -> assertFinds(CHUNK));
+    }
 
-@Test
-void theIndexesOfAllSegmentsAreRequestedTogether() {
-    stream.node.resources.cache.evict(Long.MAX_VALUE);
-    stream.store.beforeGet = _ -> TestStreams.waitUntil(() -> stream.store.gets.size() >= BLOCKS);
+    @Test
+    void theIndexesOfAllSegmentsAreRequestedTogether() {
+        stream.node.resources.cache.evict(Long.MAX_VALUE);
+        stream.store.beforeGet =
+                _ -> TestStreams.waitUntil(() -> stream.store.gets.size() >= BLOCKS);
 
-    assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
-}
+        assertThat(stream.run(FULL_SCAN)).isEqualTo(localScan);
+    }
 
     @Test
     void theHeadOfAQueryReadsOnlyTheNewestChunks() {
@@ -243,7 +241,8 @@ void theIndexesOfAllSegmentsAreRequestedTogether() {
         assertThat(indexes()).isEqualTo(files);
         stream.restart(RemoteStream.CACHE_BYTES);
         assertFinds(CHUNK);
-        assertThat(stream.stats().filterFetches()).isZero(); assertThat(stream.store.gets).as("with the recorded escapes").hasSize(1);
+        assertThat(stream.stats().filterFetches()).isZero();
+        assertThat(stream.store.gets).as("with the recorded escapes").hasSize(1);
     }
 
     @Test
@@ -254,7 +253,7 @@ void theIndexesOfAllSegmentsAreRequestedTogether() {
 
         assertThat(stream.run("search s1 | stats count")).hasSize(1);
 
-assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 101 / 100);
+        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 101 / 100);
         assertThat(stream.store.gets).hasSizeLessThanOrEqualTo(4 * BLOCKS);
         assertThat(stream.stats().filterFetches()).isZero();
         TestStreams.waitUntil(() -> indexes().size() == BLOCKS);
@@ -274,7 +273,8 @@ assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 101 / 100)
         assertFinds(1);
         assertFinds(CHUNKS - 1);
 
-        assertThat(indexes()).containsAll(kept); assertThat(stream.stats().indexBytes()).isLessThanOrEqualTo(cacheBytes / 2);
+        assertThat(indexes()).containsAll(kept);
+        assertThat(stream.stats().indexBytes()).isLessThanOrEqualTo(cacheBytes / 2);
         assertThat(stream.stats().bytes()).isLessThanOrEqualTo(cacheBytes);
         assertThat(stream.stats().evictions()).isPositive();
         assertThat(stream.queryMemoryBytes()).isZero();

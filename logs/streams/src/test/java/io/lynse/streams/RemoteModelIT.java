@@ -1,38 +1,42 @@
 package io.lynse.streams;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import io.lynse.query.api.QueryException;
-import java.util.Random;
-import io.lynse.objectstore.store.ObjectStoreException;
-import java.util.Set;
-import java.util.function.Predicate;
-import io.lynse.error.LynseError;
-import io.lynse.events.model.EventBatchWriter;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.lynse.query.logql.LogQl;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.util.Comparator;
-import io.lynse.events.model.LogEvent;
-import io.lynse.model.request.QueryControl;
-import java.util.concurrent.CompletableFuture;
-import java.util.HexFormat;
-import io.lynse.model.request.Deadline;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.lynse.query.api.LogQuery;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.provider.MethodSource;
+
 import com.google.protobuf.ByteString;
+
+import io.lynse.error.LynseError;
+import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
-import io.lynse.wire.v1.StreamBatch;
+import io.lynse.events.model.LogEvent;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.logql.LogQl;
+import io.lynse.wire.v1.StreamBatch;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** Compares queries with a model, over remote blocks of every format in a store that misbehaves. */
 class RemoteModelIT {
@@ -42,14 +46,21 @@ class RemoteModelIT {
     private static final int END = 48 * HOUR;
 
     private record Event(long second, int pod, String trace) {
-        String app() { return "app" + pod / 10; }
+        String app() {
+            return "app" + pod / 10;
+        }
 
-        String line() { return (second % 7 == 0 ? "failed" : "served") + " request " + trace; }
+        String line() {
+            return (second % 7 == 0 ? "failed" : "served") + " request " + trace;
+        }
 
         LogEvent toStored() {
-            return new LogEvent().reset(line()).setTime(second * SECOND)
-                .set("app", FieldType.STRING, app()).set("pod", FieldType.STRING, "pod" + pod)
-                .set("_labels", FieldType.STRING, "app,pod");
+            return new LogEvent()
+                    .reset(line())
+                    .setTime(second * SECOND)
+                    .set("app", FieldType.STRING, app())
+                    .set("pod", FieldType.STRING, "pod" + pod)
+                    .set("_labels", FieldType.STRING, "app,pod");
         }
     }
 
@@ -60,10 +71,14 @@ class RemoteModelIT {
     private int blocks;
 
     @BeforeEach
-    void open(@TempDir Path directory) { stream = new RemoteStream(directory); }
+    void open(@TempDir Path directory) {
+        stream = new RemoteStream(directory);
+    }
 
     @AfterEach
-    void close() { stream.close(); }
+    void close() {
+        stream.close();
+    }
 
     @ParameterizedTest(name = "lynse.seed={0}")
     @MethodSource("io.lynse.streams.CountsAndLookupsIT#seeds")
@@ -105,10 +120,20 @@ class RemoteModelIT {
     private void uploadBlock(Random random, int count, int pods) {
         var writer = new EventBatchWriter();
         for (int i = 0; i < count; i++) {
-            events.add(new Event(1L + (long) blocks * HOUR + random.nextInt(3 * HOUR), random.nextInt(pods), HexFormat.of().toHexDigits(random.nextLong())));
+            events.add(
+                    new Event(
+                            1L + (long) blocks * HOUR + random.nextInt(3 * HOUR),
+                            random.nextInt(pods),
+                            HexFormat.of().toHexDigits(random.nextLong())));
             writer.add(events.getLast().toStored());
         }
-        stream.node.submit(TestStreams.entry(++blocks, 1).addStreams(StreamBatch.newBuilder().setStream("main").setEvents(ByteString.copyFrom(writer.toBytes()))).build());
+        stream.node.submit(
+                TestStreams.entry(++blocks, 1)
+                        .addStreams(
+                                StreamBatch.newBuilder()
+                                        .setStream("main")
+                                        .setEvents(ByteString.copyFrom(writer.toBytes())))
+                        .build());
         stream.upload();
     }
 
@@ -119,18 +144,24 @@ class RemoteModelIT {
         // Two corrupt responses for the same bytes would rightly report the object as lost.
         Set<String> corrupted = ConcurrentHashMap.newKeySet();
         requested.clear();
-        stream.store.onRange = (get, bytes) -> {
-            if (requested.add(get) && faults.nextInt(4) == 0) throw new ObjectStoreException(StoreFailure.UNAVAILABLE, "503 SlowDown", null);
-            if (faults.nextInt(3) == 0 && corrupted.add(get.key())) {
-                bytes[faults.nextInt(bytes.length)] ^= 1;
-                corruptResponses.incrementAndGet();
-            }
-            return bytes;
-        };
+        stream.store.onRange =
+                (get, bytes) -> {
+                    if (requested.add(get) && faults.nextInt(4) == 0)
+                        throw new ObjectStoreException(
+                                StoreFailure.UNAVAILABLE, "503 SlowDown", null);
+                    if (faults.nextInt(3) == 0 && corrupted.add(get.key())) {
+                        bytes[faults.nextInt(bytes.length)] ^= 1;
+                        corruptResponses.incrementAndGet();
+                    }
+                    return bytes;
+                };
         Event sample = events.get(random.nextInt(events.size()));
         compareLines("{app=~`.+`} |= `" + sample.trace + "`", sample::equals, 0, END, 10, false);
         compare(random, "{pod=`pod" + sample.pod + "`}", event -> event.pod == sample.pod);
-        compare(random, "{app=`" + sample.app() + "`} |= `failed`", event -> event.app().equals(sample.app()) && event.second % 7 == 0);
+        compare(
+                random,
+                "{app=`" + sample.app() + "`} |= `failed`",
+                event -> event.app().equals(sample.app()) && event.second % 7 == 0);
         compare(random, "{app=~`.+`}", _ -> true);
         stream.store.onRange = (_, bytes) -> bytes;
         assertThat(stream.stats().bytes()).isLessThanOrEqualTo(cacheBytes);
@@ -141,13 +172,26 @@ class RemoteModelIT {
     private void cancelAStalledQuery() {
         var control = new QueryControl();
         var resume = new CompletableFuture<Boolean>();
-        stream.store.beforeGet = _ -> {
-            control.cancel(new LynseError.Unavailable("cancelled", Duration.ZERO));
-            resume.join();
-        };
+        stream.store.beforeGet =
+                _ -> {
+                    control.cancel(new LynseError.Unavailable("cancelled", Duration.ZERO));
+                    resume.join();
+                };
         try {
-            assertThatThrownBy(() -> stream.queries().run(LogQuery.of("from main | stats max(_raw)"), 0, 1, _ -> {}, deadline().controlledBy(control)))
-                .isInstanceOfSatisfying(QueryException.class, failure -> assertThat(failure.code()).isEqualTo(QueryException.Code.QUERY_TIMEOUT));
+            assertThatThrownBy(
+                            () ->
+                                    stream.queries()
+                                            .run(
+                                                    LogQuery.of("from main | stats max(_raw)"),
+                                                    0,
+                                                    1,
+                                                    _ -> {},
+                                                    deadline().controlledBy(control)))
+                    .isInstanceOfSatisfying(
+                            QueryException.class,
+                            failure ->
+                                    assertThat(failure.code())
+                                            .isEqualTo(QueryException.Code.QUERY_TIMEOUT));
         } finally {
             resume.complete(true);
         }
@@ -156,27 +200,50 @@ class RemoteModelIT {
     private void compare(Random random, String query, Predicate<Event> test) {
         long from = random.nextInt(3 * HOUR);
         long to = from + HOUR + random.nextInt(6 * HOUR);
-        compareLines(query, test, from, to, random.nextBoolean() ? 20 : 3_000, random.nextBoolean());
+        compareLines(
+                query, test, from, to, random.nextBoolean() ? 20 : 3_000, random.nextBoolean());
         compareCount(query, test, from, to);
         compareCount(query, test, 0, END);
     }
 
     private void compareCount(String query, Predicate<Event> test, long after, long to) {
         String count = "sum(count_over_time(" + query + "[" + (to - after) + "s]))";
-        assertThat(new LogQl(stream.queries()).instant(count, to * SECOND, deadline()).series().stream().mapToLong(series -> (long) series.value(0)).sum())
-            .as(count).isEqualTo(lines(test, after + 1, to + 1).size());
+        assertThat(
+                        new LogQl(stream.queries())
+                                .instant(count, to * SECOND, deadline()).series().stream()
+                                        .mapToLong(series -> (long) series.value(0))
+                                        .sum())
+                .as(count)
+                .isEqualTo(lines(test, after + 1, to + 1).size());
     }
 
-    private void compareLines(String query, Predicate<Event> test, long from, long to, int limit, boolean forward) {
+    private void compareLines(
+            String query, Predicate<Event> test, long from, long to, int limit, boolean forward) {
         var actual = new ArrayList<String>();
-        new LogQl(stream.queries()).entries(query, from * SECOND, to * SECOND, limit, forward ? LogQl.Direction.FORWARD : LogQl.Direction.BACKWARD, entry -> actual.add(entry.line()), deadline());
+        new LogQl(stream.queries())
+                .entries(
+                        query,
+                        from * SECOND,
+                        to * SECOND,
+                        limit,
+                        forward ? LogQl.Direction.FORWARD : LogQl.Direction.BACKWARD,
+                        entry -> actual.add(entry.line()),
+                        deadline());
         List<String> all = lines(test, from, to);
-        assertThat(actual).as(query).isEqualTo((forward ? all : all.reversed()).stream().limit(limit).toList());
+        assertThat(actual)
+                .as(query)
+                .isEqualTo((forward ? all : all.reversed()).stream().limit(limit).toList());
     }
 
     private List<String> lines(Predicate<Event> test, long from, long to) {
-        return events.stream().filter(test.and(event -> event.second >= from && event.second < to)).sorted(Comparator.comparingLong(Event::second)).map(Event::line).toList();
+        return events.stream()
+                .filter(test.and(event -> event.second >= from && event.second < to))
+                .sorted(Comparator.comparingLong(Event::second))
+                .map(Event::line)
+                .toList();
     }
 
-    private static Deadline deadline() { return Deadline.after(Duration.ofMinutes(5)); }
+    private static Deadline deadline() {
+        return Deadline.after(Duration.ofMinutes(5));
+    }
 }

@@ -96,8 +96,9 @@ class RemoteSummariesIT {
         TestStreams.waitUntil(() -> node.dataset().readyUploads().size() == blocks);
         node.upload(store).forEach(node::submit);
         // The local files are deleted once their indexes are cached.
-node.replica().leaseCheckpoint(node.replica().nodeId()).close(); TestStreams.waitUntil(() -> node.files(".seg").isEmpty());
-// The cached results of the local blocks would also answer for the remote ones.
+        node.replica().leaseCheckpoint(node.replica().nodeId()).close();
+        TestStreams.waitUntil(() -> node.files(".seg").isEmpty());
+        // The cached results of the local blocks would also answer for the remote ones.
         executor.close();
         executor = newExecutor();
     }
@@ -167,7 +168,8 @@ node.replica().leaseCheckpoint(node.replica().nodeId()).close(); TestStreams.wai
         upload(4);
 
         assertThat(answers(QUERIES)).isEqualTo(local);
-        assertThat(node.resources.cacheStats().downloadedBytes()).isLessThan(store.list("").stream().mapToLong(ObjectStore.ObjectInfo::bytes).sum());
+        assertThat(node.resources.cacheStats().downloadedBytes())
+                .isLessThan(store.list("").stream().mapToLong(ObjectStore.ObjectInfo::bytes).sum());
     }
 
     @Test

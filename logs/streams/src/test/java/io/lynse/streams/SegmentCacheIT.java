@@ -12,7 +12,6 @@ import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.source.ChunkReader;
-import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.streams.remote.SegmentCache;
 
@@ -184,19 +183,20 @@ class SegmentCacheIT {
 
     @Test
     void anOpenReaderOutlastsTheEvictionOfItsChunk() {
-    List<String> local = uploadTwoChunks("first");
-    restartWithCache(storedBytes);
-    assertThat(node.events("first")).isEqualTo(local);
+        List<String> local = uploadTwoChunks("first");
+        restartWithCache(storedBytes);
+        assertThat(node.events("first")).isEqualTo(local);
 
-    try (EventView view = node.dataset().view();
-        ChunkReader reader = view.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0).getFirst().open()) {
-        assertThat(reader.timesNanos()).isNotEmpty();
-        node.resources.cache.evict(Long.MAX_VALUE);
+        try (EventView view = node.dataset().view();
+                ChunkReader reader =
+                        view.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0).getFirst().open()) {
+            assertThat(reader.timesNanos()).isNotEmpty();
+            node.resources.cache.evict(Long.MAX_VALUE);
 
-        assertThat(cachedFiles()).isEmpty();
-        assertThat(local.getFirst()).endsWith(" " + reader.raw(0));
+            assertThat(cachedFiles()).isEmpty();
+            assertThat(local.getFirst()).endsWith(" " + reader.raw(0));
+        }
     }
-}
 
     @Test
     void aQueryTimesOutWhileTheStoreHangs() {
@@ -223,7 +223,8 @@ class SegmentCacheIT {
 
         assertThat(node.events("large")).isEqualTo(local);
         assertThat(node.resources.cacheStats().bypasses()).isEqualTo(2);
-        assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan); assertThat(cachedBytes()).isLessThanOrEqualTo(1000);
+        assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan);
+        assertThat(cachedBytes()).isLessThanOrEqualTo(1000);
     }
 
     @Test
@@ -238,13 +239,17 @@ class SegmentCacheIT {
     }
 
     @Test
-    void readersShareRequestsThatDoNotBlockOtherQueries() { restartWithCache(2 * storedBytes);
+    void readersShareRequestsThatDoNotBlockOtherQueries() {
+        restartWithCache(2 * storedBytes);
         var resume = new CompletableFuture<Boolean>();
-        store.beforeGet =
-                _ -> resume.join();
+        store.beforeGet = _ -> resume.join();
         var scans = Stream.of(SCAN, SCAN, SCAN).map(this::start).toList();
         try {
-            TestStreams.waitUntil(() -> node.resources.cacheStats().hits() + node.resources.cacheStats().misses() == 3 * BLOCKS);
+            TestStreams.waitUntil(
+                    () ->
+                            node.resources.cacheStats().hits()
+                                            + node.resources.cacheStats().misses()
+                                    == 3 * BLOCKS);
             assertThat(run(LogQuery.of("from local"))).hasSize(1);
         } finally {
             resume.complete(true);
@@ -289,7 +294,8 @@ class SegmentCacheIT {
         Path file = cachedFiles().getFirst();
         Files.write(file, new byte[100]);
 
-assertThat(run(LogQuery.of(ROWS))).isEqualTo(localRows); assertThat(file).doesNotExist();
+        assertThat(run(LogQuery.of(ROWS))).isEqualTo(localRows);
+        assertThat(file).doesNotExist();
     }
 
     @Test

@@ -109,12 +109,12 @@ public final class QueryWork {
     }
 
     /** Returns the budget of the current request, or null outside the {@link QueryThreads}. */
-public static @Nullable QueryBudget currentBudget() {
-    QueryWork work = current();
-    return work == null ? null : work.budget;
-}
+    public static @Nullable QueryBudget currentBudget() {
+        QueryWork work = current();
+        return work == null ? null : work.budget;
+    }
 
-/** Counts work. Can pause, and throws if the query has ended. */
+    /** Counts work. Can pause, and throws if the query has ended. */
     public static void count(long steps) {
         QueryWork work = current();
         if (work != null && (work.stepsLeft -= steps) < 0) work.checkpoint();
@@ -156,8 +156,6 @@ public static @Nullable QueryBudget currentBudget() {
         QueryWork work = current();
         if (work != null) work.growTo(work.allocatedBytes + bytes);
     }
-
-    
 
     /** Returns the argument for a later {@link #releaseTo}. */
     public static long mark() {

@@ -1,17 +1,19 @@
 package io.lynse.query.execution;
 
-import java.util.stream.IntStream;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.Pending;
+import io.lynse.query.source.RemoteChunks;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
 import java.util.Set;
-import io.lynse.query.source.RemoteChunks;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import io.lynse.query.source.Pending;
+import java.util.stream.IntStream;
 
 /**
  * Runs tasks in order, and fetches their remote chunks ahead. The chunks of a <i>batch</i> of
@@ -30,15 +32,22 @@ final class ChunkReadAhead {
     private int batchChunks;
 
     /**
-     * @param mayStopEarly if true, the first batches are small, and each is requested only when the tasks reach it
+     * @param mayStopEarly if true, the first batches are small, and each is requested only when the
+     *     tasks reach it
      * @param columns see {@link ScanVisitor#columns}
      * @param needs see {@link ScanVisitor#needs}
      */
-    ChunkReadAhead(boolean mayStopEarly, @Nullable Set<String> columns, Predicate<List<EventChunk>> needs) {
+    ChunkReadAhead(
+            boolean mayStopEarly,
+            @Nullable Set<String> columns,
+            Predicate<List<EventChunk>> needs) {
         this.needs = needs;
-        part = columns == null ? new RemoteChunks.Part.Whole() : new RemoteChunks.Part.Columns(columns);
+        part =
+                columns == null
+                        ? new RemoteChunks.Part.Whole()
+                        : new RemoteChunks.Part.Columns(columns);
         // The first chunks show whether the columns suffice.
-batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
+        batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
     }
 
     <W> void run(List<ScanTask<W>> tasks, ScanWorkers<W> workers) {
@@ -48,14 +57,18 @@ batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNK
         }
         if (part instanceof RemoteChunks.Part.Columns) {
             var directories = new RemoteChunks.Part.Directories(part);
-            workers.forEachStarted(List.copyOf(bySegment(tasks).entrySet()), each -> each.getKey().prefetch(each.getValue(), directories));
+            workers.forEachStarted(
+                    List.copyOf(bySegment(tasks).entrySet()),
+                    each -> each.getKey().prefetch(each.getValue(), directories));
         }
         try (var window = new Window(tasks)) {
-            workers.forEach(IntStream.range(0, tasks.size()).boxed().toList(), (worker, index) -> {
-                Batch batch = window.advanceTo(index);
-                tasks.get(index).action().accept(worker);
-                window.onDone(batch, tasks.get(index));
-            });
+            workers.forEach(
+                    IntStream.range(0, tasks.size()).boxed().toList(),
+                    (worker, index) -> {
+                        Batch batch = window.advanceTo(index);
+                        tasks.get(index).action().accept(worker);
+                        window.onDone(batch, tasks.get(index));
+                    });
         }
     }
 
@@ -69,7 +82,9 @@ batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNK
         return chunks;
     }
 
-    /** @param end the index after the batch's last task */
+    /**
+     * @param end the index after the batch's last task
+     */
     private record Batch(int end, AtomicInteger unfinished, List<Pending<?>> reads) {}
 
     /** The unfinished batches of a list of tasks. Thread-safe. */
@@ -78,12 +93,16 @@ batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNK
         private final List<Batch> batches = new ArrayList<>();
         private int end;
 
-        Window(List<? extends ScanTask<?>> tasks) { this.tasks = tasks; }
+        Window(List<? extends ScanTask<?>> tasks) {
+            this.tasks = tasks;
+        }
 
         /** Starts the batch of a task, and possibly later ones. Returns the task's batch. */
         synchronized Batch advanceTo(int index) {
             boolean isFullSize = batchChunks == BATCH_CHUNKS_MAX;
-            while (end <= index || (isFullSize && end < tasks.size() && batches.size() < BATCHES_MAX)) startBatch();
+            while (end <= index
+                    || (isFullSize && end < tasks.size() && batches.size() < BATCHES_MAX))
+                startBatch();
             return batches.stream().filter(batch -> index < batch.end).findFirst().orElseThrow();
         }
 
@@ -101,7 +120,8 @@ batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNK
             if (chunks > 0) batchChunks = Math.min(GROWTH * batchChunks, BATCH_CHUNKS_MAX);
             var batch = new Batch(end, new AtomicInteger(end - start), new ArrayList<>());
             batches.add(batch);
-            bySegment(tasks.subList(start, end)).forEach((remote, wanted) -> batch.reads.add(remote.prefetch(wanted, part)));
+            bySegment(tasks.subList(start, end))
+                    .forEach((remote, wanted) -> batch.reads.add(remote.prefetch(wanted, part)));
         }
 
         synchronized void onDone(Batch batch, ScanTask<?> task) {

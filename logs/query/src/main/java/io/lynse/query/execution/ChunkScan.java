@@ -1,25 +1,27 @@
 package io.lynse.query.execution;
 
-import java.util.PriorityQueue;
 import io.lynse.query.budget.QueryBudget;
-import java.util.List;
-import io.lynse.query.source.EventView;
-import io.lynse.query.transform.EventSelection;
-import io.lynse.query.source.ChunkTree.Extent;
-import java.util.function.BiFunction;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
-import io.lynse.query.source.ChunkTree;
 import io.lynse.query.budget.QueryWork;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import io.lynse.query.source.BlockIndex;
-import java.util.Queue;
 import io.lynse.query.source.ChunkCandidates;
-import io.lynse.query.transform.LabelPruning;
-import io.lynse.query.source.StreamSummary;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.ChunkTree.Extent;
+import io.lynse.query.source.EventView;
 import io.lynse.query.source.Pending;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.query.transform.EventSelection;
+import io.lynse.query.transform.LabelPruning;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Visits the chunks of a range. This is a best-first search of the {@link ChunkTree}s in steps, and
@@ -78,25 +80,40 @@ final class ChunkScan<W> {
     private final List<Shortcut<W>> shortcuts = new ArrayList<>();
     private int remoteLeaves;
 
-    ChunkScan(EventView view, Predicate<String> streams, EventRange range, EventSelection selection, ScanVisitor<W> visitor) {
+    ChunkScan(
+            EventView view,
+            Predicate<String> streams,
+            EventRange range,
+            EventSelection selection,
+            ScanVisitor<W> visitor) {
         this.range = range;
         this.selection = selection;
         this.visitor = visitor;
         labels = selection.newLabelPruning();
         pruning = new LeafPruning(range, selection, labels);
         window = new ScanWindow(visitor.mayStopEarly());
-        unopened = new PriorityQueue<>((left, right) -> visitor.compare(left.node.extent(), right.node.extent()));
+        unopened =
+                new PriorityQueue<>(
+                        (left, right) -> visitor.compare(left.node.extent(), right.node.extent()));
         waiting = new PriorityQueue<>((left, right) -> visitor.compare(left.extent, right.extent));
         if (range.minTimeNanos() > range.maxTimeNanos()) return;
         for (StreamSummary stream : view.streams()) {
             if (streams.test(stream.name()))
-                add(stream.name(), view.chunkTrees(stream.name(), range.minTimeNanos(), range.maxTimeNanos(), range.afterSequence()), null);
+                add(
+                        stream.name(),
+                        view.chunkTrees(
+                                stream.name(),
+                                range.minTimeNanos(),
+                                range.maxTimeNanos(),
+                                range.afterSequence()),
+                        null);
         }
     }
 
     void run(ScanThreads threads, QueryBudget budget) {
         var workers = new ScanWorkers<>(threads, budget, visitor::newWorker);
-        var readAhead = new ChunkReadAhead(visitor.mayStopEarly(), visitor.columns(), visitor::needs);
+        var readAhead =
+                new ChunkReadAhead(visitor.mayStopEarly(), visitor.columns(), visitor::needs);
         try {
             while (!unopened.isEmpty()) {
                 budget.checkDeadline();
@@ -126,7 +143,8 @@ final class ChunkScan<W> {
         while (!unopened.isEmpty() && window.hasRoom(leaves.size() - remoteLeaves, remoteLeaves)) {
             QueryWork.count(QueryWork.ITEM_STEPS);
             reportFinishedBlocks();
-            if (unopened.element().node instanceof ChunkTree.Block && blocks.size() >= blocksMax) return;
+            if (unopened.element().node instanceof ChunkTree.Block && blocks.size() >= blocksMax)
+                return;
             Visit next = unopened.remove();
             if (visitor.trySkip(next.stream, next.node)) {
                 finish(next);
@@ -135,7 +153,8 @@ final class ChunkScan<W> {
             switch (next.node) {
                 case ChunkTree.Branch branch -> add(next.stream, branch.children().get(), null);
                 case ChunkTree.Block block -> {
-                    if (startShortcut(next) || (block.index() != null && !selection.keepsAll())) blocks.add(next);
+                    if (startShortcut(next) || (block.index() != null && !selection.keepsAll()))
+                        blocks.add(next);
                     else descend(next);
                 }
                 case ChunkTree.Leaf leaf -> collectLeaf(next, leaf);
@@ -146,7 +165,7 @@ final class ChunkScan<W> {
     private void collectLeaf(Visit visit, ChunkTree.Leaf leaf) {
         if (!visit.candidates.includesSegment(leaf.extent())) {
             visitor.onPruned(visit.stream, leaf, leaf.extent().events());
-visitor.onLeafDone(visit.stream, leaf);
+            visitor.onLeafDone(visit.stream, leaf);
             finish(visit);
             return;
         }
@@ -162,10 +181,12 @@ visitor.onLeafDone(visit.stream, leaf);
     }
 
     private void runShortcuts(ScanWorkers<W> workers) {
-        workers.forEach(List.copyOf(shortcuts), (worker, each) -> {
-            each.visit.isAnswered = each.answer.await().test(worker);
-            each.answer.close();
-        });
+        workers.forEach(
+                List.copyOf(shortcuts),
+                (worker, each) -> {
+                    each.visit.isAnswered = each.answer.await().test(worker);
+                    each.answer.close();
+                });
         shortcuts.clear();
     }
 
@@ -181,12 +202,17 @@ visitor.onLeafDone(visit.stream, leaf);
     }
 
     /** Searches the summaries of the blocks that no earlier search has narrowed. */
-    private void pruneBlocks(ScanWorkers<W> workers, BiFunction<String, BlockIndex, Pending<ChunkCandidates>> search) {
-        workers.forEachStarted(blocks, visit -> {
-            BlockIndex index = ((ChunkTree.Block) visit.node).index();
-            if (index == null || !visit.candidates.equals(ChunkCandidates.ALL)) return () -> visit.candidates;
-            return search.apply(visit.stream, index).map(found -> visit.candidates = found);
-        });
+    private void pruneBlocks(
+            ScanWorkers<W> workers,
+            BiFunction<String, BlockIndex, Pending<ChunkCandidates>> search) {
+        workers.forEachStarted(
+                blocks,
+                visit -> {
+                    BlockIndex index = ((ChunkTree.Block) visit.node).index();
+                    if (index == null || !visit.candidates.equals(ChunkCandidates.ALL))
+                        return () -> visit.candidates;
+                    return search.apply(visit.stream, index).map(found -> visit.candidates = found);
+                });
     }
 
     private void descend(Visit visit) {
@@ -209,12 +235,21 @@ visitor.onLeafDone(visit.stream, leaf);
                 finish(visit);
                 continue;
             }
-            var listing = new LeafPruning.Listing(visit.stream, (ChunkTree.Leaf) visit.node, visit.candidates);
+            var listing =
+                    new LeafPruning.Listing(
+                            visit.stream, (ChunkTree.Leaf) visit.node, visit.candidates);
             opened.add(new Opened<>(visit, listing, new ArrayList<>()));
             if (listing.leaf.isRemote()) remote.add(listing);
         }
-        pruning.pruneRemote(remote, visitor.readsLabelTables(), workers,
-                () -> workers.forEach(opened, (worker, each) -> each.tasks.addAll(plan(worker, each.visit, each.listing))));
+        pruning.pruneRemote(
+                remote,
+                visitor.readsLabelTables(),
+                workers,
+                () ->
+                        workers.forEach(
+                                opened,
+                                (worker, each) ->
+                                        each.tasks.addAll(plan(worker, each.visit, each.listing))));
         long events = 0;
         long pruned = 0;
         for (LeafPruning.Listing each : remote) {
@@ -231,7 +266,8 @@ visitor.onLeafDone(visit.stream, leaf);
 
     private List<ScanTask<W>> plan(W worker, Visit visit, LeafPruning.Listing listing) {
         if (!listing.leaf.isRemote()) pruning.pruneLocal(listing);
-        if (listing.prunedEvents > 0) visitor.onPruned(visit.stream, listing.leaf, listing.prunedEvents);
+        if (listing.prunedEvents > 0)
+            visitor.onPruned(visit.stream, listing.leaf, listing.prunedEvents);
         var tasks = new ArrayList<ScanTask<W>>();
         for (ScanTask<W> task : visitor.plan(worker, visit.stream, listing.leaf, listing.chunks))
             tasks.add(new ScanTask<>(task.chunks(), task.action().andThen(_ -> onTaskDone(visit))));
@@ -243,11 +279,15 @@ visitor.onLeafDone(visit.stream, leaf);
     /** Adds planned tasks, and returns those that no unopened node precedes. */
     private List<ScanTask<W>> takeReady(List<ScanTask<W>> planned) {
         if (!visitor.mayStopEarly()) return planned;
-        for (ScanTask<W> task : planned) waiting.add(new WaitingTask<>(Extent.of(task.chunks().getFirst()), task));
+        for (ScanTask<W> task : planned)
+            waiting.add(new WaitingTask<>(Extent.of(task.chunks().getFirst()), task));
         var ready = new ArrayList<ScanTask<W>>();
-        while (!waiting.isEmpty() && (unopened.isEmpty() || waiting.size() > WAITING_TASKS_MAX
-                || visitor.compare(waiting.element().extent, unopened.element().node.extent()) <= 0))
-            ready.add(waiting.remove().task);
+        while (!waiting.isEmpty()
+                && (unopened.isEmpty()
+                        || waiting.size() > WAITING_TASKS_MAX
+                        || visitor.compare(
+                                        waiting.element().extent, unopened.element().node.extent())
+                                <= 0)) ready.add(waiting.remove().task);
         return ready;
     }
 
@@ -258,7 +298,8 @@ visitor.onLeafDone(visit.stream, leaf);
     }
 
     private void finish(Visit visit) {
-        if (visit.block != null && visit.block.unfinished.decrementAndGet() == 0) finishedBlocks.add(visit.block);
+        if (visit.block != null && visit.block.unfinished.decrementAndGet() == 0)
+            finishedBlocks.add(visit.block);
     }
 
     private void reportFinishedBlocks() {

@@ -1,8 +1,5 @@
 package io.lynse.query.execution;
 
-import io.lynse.query.source.EventChunk;
-import java.util.TreeMap;
-import io.lynse.query.source.ChunkTree;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.query.budget.QueryBudget;
@@ -11,6 +8,8 @@ import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.source.ChunkMatches;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
@@ -19,13 +18,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Finds the next events that a deletion selects on one replica. It reads the streams in the order
  * of their names, and each stream in the order of its sequence numbers.
  */
 final class DeletionScan {
-    
 
     // A page ends after the chunks that reach one of these. They bound the size of the log entry,
     // and the time to build it.
@@ -34,7 +33,7 @@ final class DeletionScan {
 
     private static final int PRUNED_NODES_MAX = 4096;
 
-/** A match is held in several arrays while the entry is built. */
+    /** A match is held in several arrays while the entry is built. */
     private static final int MATCH_BYTES = 48;
 
     /**
@@ -145,78 +144,103 @@ final class DeletionScan {
     /** Returns the sequence number up to which the stream was read. */
     private long scan(String stream, EventRange range) {
         var visitor = new StreamVisitor(range);
-new ChunkScan<>(view, stream::equals, range, plan.selection(), visitor).run(threads, budget);
-long end = isFull() ? visitor.startedSequence : range.lastSequence();
-visitor.countPruned(end);
-return end;
-}
-
-private synchronized boolean isFull() {
-    return !request.dryRun() && (found.size() >= PAGE_CHUNKS || matches >= PAGE_EVENTS);
-}
-
-/** The next page resumes after a sequence number, so a page includes all chunks that overlap each other, or none of them. */
-private final class StreamVisitor implements ScanVisitor<EventRange> {
-    private final EventRange range;
-
-    /** The pruned events that may be beyond this page, by the first sequence number of their node. */
-    private final TreeMap<Long, Long> pruned = new TreeMap<>();
-
-    private long startedSequence;
-
-    StreamVisitor(EventRange range) { this.range = range; }
-
-    @Override
-    public EventRange newWorker() { return range; }
-
-    @Override
-    public boolean mayStopEarly() { return !request.dryRun(); }
-
-    @Override
-    public boolean trySkip(String stream, ChunkTree node) {
-        if (!isFull() && pruned.size() > PRUNED_NODES_MAX) countPruned(Long.MAX_VALUE);
-        return isBeyondPage(node.extent().firstSequence());
+        new ChunkScan<>(view, stream::equals, range, plan.selection(), visitor)
+                .run(threads, budget);
+        long end = isFull() ? visitor.startedSequence : range.lastSequence();
+        visitor.countPruned(end);
+        return end;
     }
 
-    private synchronized boolean isBeyondPage(long sequence) { return sequence > startedSequence && isFull(); }
-
-    @Override
-    public synchronized void onPruned(String stream, ChunkTree node, long events) {
-        pruned.merge(node.extent().firstSequence(), events, Long::sum);
+    private synchronized boolean isFull() {
+        return !request.dryRun() && (found.size() >= PAGE_CHUNKS || matches >= PAGE_EVENTS);
     }
 
-    void countPruned(long lastSequence) {
-        for (long events : pruned.headMap(lastSequence, true).values()) scanned += events;
-        pruned.clear();
-    }
+    /**
+     * The next page resumes after a sequence number, so a page includes all chunks that overlap
+     * each other, or none of them.
+     */
+    private final class StreamVisitor implements ScanVisitor<EventRange> {
+        private final EventRange range;
 
-    @Override
-    public List<ScanTask<EventRange>> plan(EventRange worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> listed) {
-        List<EventChunk> chunks = listed.stream().sorted(Comparator.comparingLong(EventChunk::firstSequence)).toList();
-        var tasks = new ArrayList<ScanTask<EventRange>>();
-        for (int from = 0, to = 0; from < chunks.size(); from = to) {
-            long last = chunks.get(from).firstSequence();
-            while (to < chunks.size() && chunks.get(to).firstSequence() <= last) last = Math.max(last, chunks.get(to++).lastSequence());
-            for (EventChunk chunk : chunks.subList(from, to)) tasks.add(task(new StreamChunk(stream, chunk), last));
+        /**
+         * The pruned events that may be beyond this page, by the first sequence number of their
+         * node.
+         */
+        private final TreeMap<Long, Long> pruned = new TreeMap<>();
+
+        private long startedSequence;
+
+        StreamVisitor(EventRange range) {
+            this.range = range;
         }
-        return tasks;
-    }
 
-    private ScanTask<EventRange> task(StreamChunk source, long overlapEnd) {
-        return new ScanTask<>(List.of(source.chunk()), _ -> {
-            if (tryStart(source.chunk(), overlapEnd)) read(source, range);
-        });
-    }
+        @Override
+        public EventRange newWorker() {
+            return range;
+        }
 
-    private synchronized boolean tryStart(EventChunk chunk, long overlapEnd) {
-        if (isBeyondPage(chunk.firstSequence())) return false;
-        startedSequence = Math.max(startedSequence, overlapEnd);
-        return true;
-    }
+        @Override
+        public boolean mayStopEarly() {
+            return !request.dryRun();
+        }
 
-    @Override
-    public boolean needs(List<EventChunk> chunks) { return !isBeyondPage(chunks.getFirst().firstSequence()); }
-}
+        @Override
+        public boolean trySkip(String stream, ChunkTree node) {
+            if (!isFull() && pruned.size() > PRUNED_NODES_MAX) countPruned(Long.MAX_VALUE);
+            return isBeyondPage(node.extent().firstSequence());
+        }
+
+        private synchronized boolean isBeyondPage(long sequence) {
+            return sequence > startedSequence && isFull();
+        }
+
+        @Override
+        public synchronized void onPruned(String stream, ChunkTree node, long events) {
+            pruned.merge(node.extent().firstSequence(), events, Long::sum);
+        }
+
+        void countPruned(long lastSequence) {
+            for (long events : pruned.headMap(lastSequence, true).values()) scanned += events;
+            pruned.clear();
+        }
+
+        @Override
+        public List<ScanTask<EventRange>> plan(
+                EventRange worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> listed) {
+            List<EventChunk> chunks =
+                    listed.stream()
+                            .sorted(Comparator.comparingLong(EventChunk::firstSequence))
+                            .toList();
+            var tasks = new ArrayList<ScanTask<EventRange>>();
+            for (int from = 0, to = 0; from < chunks.size(); from = to) {
+                long last = chunks.get(from).firstSequence();
+                while (to < chunks.size() && chunks.get(to).firstSequence() <= last)
+                    last = Math.max(last, chunks.get(to++).lastSequence());
+                for (EventChunk chunk : chunks.subList(from, to))
+                    tasks.add(task(new StreamChunk(stream, chunk), last));
+            }
+            return tasks;
+        }
+
+        private ScanTask<EventRange> task(StreamChunk source, long overlapEnd) {
+            return new ScanTask<>(
+                    List.of(source.chunk()),
+                    _ -> {
+                        if (tryStart(source.chunk(), overlapEnd)) read(source, range);
+                    });
+        }
+
+        private synchronized boolean tryStart(EventChunk chunk, long overlapEnd) {
+            if (isBeyondPage(chunk.firstSequence())) return false;
+            startedSequence = Math.max(startedSequence, overlapEnd);
+            return true;
+        }
+
+        @Override
+        public boolean needs(List<EventChunk> chunks) {
+            return !isBeyondPage(chunks.getFirst().firstSequence());
+        }
+    }
 
     private void read(StreamChunk source, EventRange range) {
         try (ChunkReader reader = source.chunk().open()) {

@@ -1,11 +1,11 @@
 package io.lynse.query.execution;
 
-import io.lynse.query.source.EventChunk;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
@@ -71,11 +71,12 @@ final class PageRows {
      */
     List<byte[]> read(ScanThreads threads) {
         var tasks = new ArrayList<ScanTask<PageRows>>();
-for (List<Integer> indexes : unread) {
-    EventChunk chunk = selected.get(indexes.getFirst()).source().chunk();
-    tasks.add(new ScanTask<>(List.of(chunk), _ -> readChunk(indexes)));
-}
-new ChunkReadAhead(/* mayStopEarly= */ false, null, _ -> true).run(tasks, new ScanWorkers<>(threads, budget, () -> this));
+        for (List<Integer> indexes : unread) {
+            EventChunk chunk = selected.get(indexes.getFirst()).source().chunk();
+            tasks.add(new ScanTask<>(List.of(chunk), _ -> readChunk(indexes)));
+        }
+        new ChunkReadAhead(/* mayStopEarly= */ false, null, _ -> true)
+                .run(tasks, new ScanWorkers<>(threads, budget, () -> this));
         return IntStream.range(0, rowCount)
                 .mapToObj(index -> Objects.requireNonNull(encoded.get(index)))
                 .toList();

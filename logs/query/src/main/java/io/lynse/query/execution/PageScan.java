@@ -1,6 +1,5 @@
 package io.lynse.query.execution;
 
-import java.util.Comparator;
 import io.lynse.query.aggregate.GroupValues;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.expression.Row;
@@ -14,12 +13,12 @@ import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.transform.EventSelection;
-import io.lynse.query.transform.LabelPruning;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -37,7 +36,7 @@ final class PageScan implements ScanVisitor<PageScan> {
     private static final int BATCH_ROWS = 256;
 
     private final EventSelection selection;
-    
+
     private final ShardStep.Scan scan;
     private final RowOrder order;
     private final EventRange range;
@@ -66,7 +65,7 @@ final class PageScan implements ScanVisitor<PageScan> {
             boolean allowsPartial,
             QueryBudget budget) {
         this.selection = plan.selection();
-        
+
         this.scan = (ShardStep.Scan) plan.shardStep();
         this.order = scan.order();
         this.range = range;
@@ -95,21 +94,25 @@ final class PageScan implements ScanVisitor<PageScan> {
     }
 
     @Override
-public PageScan newWorker() { return this; }
+    public PageScan newWorker() {
+        return this;
+    }
 
-@Override
-public boolean mayStopEarly() {
-    return direction != 0 && (countMax < Long.MAX_VALUE || selection.keepsAll());
-}
+    @Override
+    public boolean mayStopEarly() {
+        return direction != 0 && (countMax < Long.MAX_VALUE || selection.keepsAll());
+    }
 
-/** Without a direction, chunks are visited as they are stored, which suits remote reads. */
-    @Override public int compare(Extent left, Extent right) {
+    /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
+    @Override
+    public int compare(Extent left, Extent right) {
         int byRank = direction * Long.compare(firstRank(left), firstRank(right));
         return byRank != 0 ? byRank : Long.compare(left.firstSequence(), right.firstSequence());
     }
 
     /** Returns true, and counts the node's events, if the page needs none of its chunks. */
-    @Override public boolean trySkip(String stream, ChunkTree node) {
+    @Override
+    public boolean trySkip(String stream, ChunkTree node) {
         Extent extent = node.extent();
         if (isBeforePage(extent)) return true;
         if (mayAddRows(extent)) return false;
@@ -126,32 +129,36 @@ public boolean mayStopEarly() {
     }
 
     @Override
-public void onPruned(String stream, ChunkTree node, long events) {
-    if (after == null) scanned.addAndGet(events);
-}
+    public void onPruned(String stream, ChunkTree node, long events) {
+        if (after == null) scanned.addAndGet(events);
+    }
 
-@Override
-public List<ScanTask<PageScan>> plan(PageScan worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
-    var ordered = new ArrayList<>(chunks);
-    ordered.removeIf(chunk -> isBeforePage(Extent.of(chunk)));
-    if (direction != 0) ordered.sort(Comparator.comparing(Extent::of, this::compare));
-    var tasks = new ArrayList<ScanTask<PageScan>>();
-    for (EventChunk chunk : ordered) tasks.add(new ScanTask<>(List.of(chunk), _ -> visit(new StreamChunk(stream, chunk))));
-    return tasks;
-}
+    @Override
+    public List<ScanTask<PageScan>> plan(
+            PageScan worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks) {
+        var ordered = new ArrayList<>(chunks);
+        ordered.removeIf(chunk -> isBeforePage(Extent.of(chunk)));
+        if (direction != 0) ordered.sort(Comparator.comparing(Extent::of, this::compare));
+        var tasks = new ArrayList<ScanTask<PageScan>>();
+        for (EventChunk chunk : ordered)
+            tasks.add(new ScanTask<>(List.of(chunk), _ -> visit(new StreamChunk(stream, chunk))));
+        return tasks;
+    }
 
-@Override
-public boolean needs(List<EventChunk> chunks) {
-    EventChunk chunk = chunks.getFirst();
-    return opens(chunk, mayAddRows(Extent.of(chunk)), matches.get() < countMax);
-}
+    @Override
+    public boolean needs(List<EventChunk> chunks) {
+        EventChunk chunk = chunks.getFirst();
+        return opens(chunk, mayAddRows(Extent.of(chunk)), matches.get() < countMax);
+    }
 
-private boolean opens(EventChunk chunk, boolean collects, boolean counts) {
-    if (collects) return true;
-    if (after != null) return false;
-    // A remote chunk is not fetched only for the number of scanned events.
-    return range.contains(chunk) ? counts && !selection.keepsAll() : counts || size.rowsMax() == 0 || chunk.remote() == null;
-}
+    private boolean opens(EventChunk chunk, boolean collects, boolean counts) {
+        if (collects) return true;
+        if (after != null) return false;
+        // A remote chunk is not fetched only for the number of scanned events.
+        return range.contains(chunk)
+                ? counts && !selection.keepsAll()
+                : counts || size.rowsMax() == 0 || chunk.remote() == null;
+    }
 
     private boolean isBeforePage(Extent extent) {
         return after != null && precedes(lastRank(extent), after.rank());
@@ -175,7 +182,8 @@ private boolean opens(EventChunk chunk, boolean collects, boolean counts) {
         EventChunk chunk = source.chunk();
         boolean collects = mayAddRows(Extent.of(chunk));
         boolean counts = matches.get() < countMax;
-        if (!opens(chunk, collects, counts)) { if (after != null || !range.contains(chunk)) return;
+        if (!opens(chunk, collects, counts)) {
+            if (after != null || !range.contains(chunk)) return;
             scanned.addAndGet(chunk.size());
             if (counts) matches.addAndGet(chunk.size());
             return;

@@ -1,7 +1,8 @@
 package io.lynse.query.execution;
 
-import java.util.List;
 import io.lynse.query.source.EventChunk;
+
+import java.util.List;
 import java.util.function.Consumer;
 
 /**

@@ -1,13 +1,15 @@
 package io.lynse.query.execution;
 
-import java.util.List;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.ChunkTree;
-import java.util.Set;
+import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.Pending;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The query's side of a {@link ChunkScan}. A method runs on the request's thread while no other
@@ -25,38 +27,58 @@ interface ScanVisitor<W> {
     }
 
     /** If true, the scan starts with small steps, and orders the tasks across segments. */
-    default boolean mayStopEarly() { return false; }
+    default boolean mayStopEarly() {
+        return false;
+    }
 
     /** Returns true if the node is answered or not needed. Is called once per node. Does no I/O. */
-    default boolean trySkip(String stream, ChunkTree node) { return false; }
+    default boolean trySkip(String stream, ChunkTree node) {
+        return false;
+    }
 
     /**
      * Starts the reads that may answer a block or a leaf without its chunks, and does not block. A
      * scan thread runs the predicate, which returns whether it has answered the node.
      */
-    default @Nullable Pending<Predicate<W>> startShortcut(String stream, ChunkTree node) { return null; }
+    default @Nullable Pending<Predicate<W>> startShortcut(String stream, ChunkTree node) {
+        return null;
+    }
 
     /** Returns whether {@link #plan} reads label tables, so that they are fetched ahead. */
-    default boolean readsLabelTables() { return false; }
+    default boolean readsLabelTables() {
+        return false;
+    }
 
     /** Returns the fields that tasks are expected to read besides the times, or null for all. */
-    default @Nullable Set<String> columns() { return null; }
+    default @Nullable Set<String> columns() {
+        return null;
+    }
 
-    /** Reports events of a block or a leaf that cannot match. Runs on the scan threads, before the leaf's plan. */
+    /**
+     * Reports events of a block or a leaf that cannot match. Runs on the scan threads, before the
+     * leaf's plan.
+     */
     void onPruned(String stream, ChunkTree node, long events);
 
     /**
      * Returns the tasks for a leaf. Runs on the scan threads.
      *
-     * @param chunks those that overlap the range and were not pruned; there may be none. The filters
-     *     in local files have not been probed.
+     * @param chunks those that overlap the range and were not pruned; there may be none. The
+     *     filters in local files have not been probed.
      */
     List<ScanTask<W>> plan(W worker, String stream, ChunkTree.Leaf leaf, List<EventChunk> chunks);
 
-    /** Returns false if a task will not open its chunks. It still runs. Runs on the scan threads. */
-    default boolean needs(List<EventChunk> chunks) { return true; }
+    /**
+     * Returns false if a task will not open its chunks. It still runs. Runs on the scan threads.
+     */
+    default boolean needs(List<EventChunk> chunks) {
+        return true;
+    }
 
-    /** Is the last call for a leaf that was neither skipped nor answered by a shortcut. Runs on the scan threads. */
+    /**
+     * Is the last call for a leaf that was neither skipped nor answered by a shortcut. Runs on the
+     * scan threads.
+     */
     default void onLeafDone(String stream, ChunkTree.Leaf leaf) {}
 
     /** Follows the last leaf of a block that was neither skipped nor answered by a shortcut. */

@@ -1,6 +1,5 @@
 package io.lynse.query.execution;
 
-
 /**
  * The most that one step of a {@link ChunkScan} opens.
  *
@@ -24,11 +23,15 @@ final class ScanWindow {
         remoteLeaves = localLeaves;
     }
 
-    int blocksMax() { return blocks; }
+    int blocksMax() {
+        return blocks;
+    }
 
     /** Returns whether a step that has these leaves may take another one. */
     boolean hasRoom(int local, int remote) {
-        return local < Math.max(1, localLeaves) && remote < Math.max(1, remoteLeaves) && local + remote < LEAVES_MAX;
+        return local < Math.max(1, localLeaves)
+                && remote < Math.max(1, remoteLeaves)
+                && local + remote < LEAVES_MAX;
     }
 
     void onBlocksOpened() {
@@ -37,6 +40,7 @@ final class ScanWindow {
 
     void onLeavesOpened(int local, int remote, boolean mostlyPruned) {
         localLeaves = Math.min(localLeaves + local, LEAVES_MAX);
-        remoteLeaves = Math.min(remoteLeaves + (mostlyPruned ? SELECTIVE_GROWTH : 1) * remote, LEAVES_MAX);
+        remoteLeaves =
+                Math.min(remoteLeaves + (mostlyPruned ? SELECTIVE_GROWTH : 1) * remote, LEAVES_MAX);
     }
 }

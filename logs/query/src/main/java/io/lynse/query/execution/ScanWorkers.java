@@ -1,14 +1,15 @@
 package io.lynse.query.execution;
 
-import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.ArrayList;
-import io.lynse.query.budget.QueryWork;
-import java.util.function.Supplier;
-import java.util.function.Function;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.source.Pending;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Keeps the states of a request's scan threads across the steps of a scan. Not thread-safe. */
 final class ScanWorkers<W> {
@@ -26,11 +27,14 @@ final class ScanWorkers<W> {
     /** See {@link ScanThreads#forEach}. */
     <T> void forEach(List<T> items, BiConsumer<W, T> action) {
         var used = new AtomicInteger();
-        threads.<T>forEach(items, budget, () -> {
-            if (used.get() == workers.size()) workers.add(newWorker.get());
-            W worker = workers.get(used.getAndIncrement());
-            return item -> action.accept(worker, item);
-        });
+        threads.<T>forEach(
+                items,
+                budget,
+                () -> {
+                    if (used.get() == workers.size()) workers.add(newWorker.get());
+                    W worker = workers.get(used.getAndIncrement());
+                    return item -> action.accept(worker, item);
+                });
     }
 
     /** Starts the reads of all items, and then processes their results in parallel. */
@@ -41,11 +45,13 @@ final class ScanWorkers<W> {
                 QueryWork.count(QueryWork.ITEM_STEPS);
                 started.add(start.apply(item));
             }
-            forEach(started, (_, pending) -> {
-                try (pending) {
-                    pending.await();
-                }
-            });
+            forEach(
+                    started,
+                    (_, pending) -> {
+                        try (pending) {
+                            pending.await();
+                        }
+                    });
         } finally {
             started.forEach(Pending::close);
         }

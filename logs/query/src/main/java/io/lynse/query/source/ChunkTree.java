@@ -1,10 +1,10 @@
 package io.lynse.query.source;
 
 import org.jspecify.annotations.Nullable;
-import java.util.OptionalLong;
-import java.util.ArrayDeque;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -13,7 +13,6 @@ import java.util.function.Supplier;
  * closed.
  */
 public sealed interface ChunkTree {
-    
 
     Extent extent();
 
@@ -51,7 +50,6 @@ public sealed interface ChunkTree {
         }
     }
 
-
     /**
      * Several blocks.
      *
@@ -62,12 +60,19 @@ public sealed interface ChunkTree {
     /**
      * One block.
      *
-     * @param contentHash a hash of the visible events; empty while the block is open or has a memtable
+     * @param contentHash a hash of the visible events; empty while the block is open or has a
+     *     memtable
      * @param hasDeletions whether the files and the index still include deleted events
      * @param index null if the block has no summary
      * @param children returns the leaves, and does no I/O
      */
-    record Block(Extent extent, OptionalLong contentHash, boolean hasDeletions, @Nullable BlockIndex index, Supplier<List<ChunkTree>> children) implements ChunkTree {}
+    record Block(
+            Extent extent,
+            OptionalLong contentHash,
+            boolean hasDeletions,
+            @Nullable BlockIndex index,
+            Supplier<List<ChunkTree>> children)
+            implements ChunkTree {}
 
     /**
      * A segment or a memtable.
@@ -77,14 +82,27 @@ public sealed interface ChunkTree {
      * @param startListing starts to read the chunk index, and does not block. The wait throws
      *     Unavailable if the index is corrupt or unreadable.
      */
-    record Leaf(Extent extent, OptionalLong contentHash, boolean hasDeletions, boolean isRemote, Supplier<Pending<List<EventChunk>>> startListing) implements ChunkTree {
+    record Leaf(
+            Extent extent,
+            OptionalLong contentHash,
+            boolean hasDeletions,
+            boolean isRemote,
+            Supplier<Pending<List<EventChunk>>> startListing)
+            implements ChunkTree {
         /** Returns a leaf with one chunk that is in memory. */
         public static Leaf of(EventChunk chunk) {
-            return new Leaf(Extent.of(chunk), OptionalLong.empty(), false, false, () -> () -> List.of(chunk));
+            return new Leaf(
+                    Extent.of(chunk),
+                    OptionalLong.empty(),
+                    false,
+                    false,
+                    () -> () -> List.of(chunk));
         }
     }
 
-    /** Returns all chunks below the nodes. Queries do not use this, because the list is unbounded. */
+    /**
+     * Returns all chunks below the nodes. Queries do not use this, because the list is unbounded.
+     */
     static List<EventChunk> listAll(List<ChunkTree> nodes) {
         var chunks = new ArrayList<EventChunk>();
         for (ChunkTree node : nodes) {

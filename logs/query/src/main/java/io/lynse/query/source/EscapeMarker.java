@@ -39,15 +39,16 @@ public enum EscapeMarker {
         /** Two bits per marker. If concurrent updates lose a result, it is computed again. */
         private volatile int states;
 
-/** Returns the known results. The encoding depends on the order of the markers. */
-public int toBits() { return states; }
+        /** Returns the known results. The encoding depends on the order of the markers. */
+        public int toBits() {
+            return states;
+        }
 
-/** Adds a result of {@link #toBits} for the same events. */
-public void addBits(int bits) {
-    int others = states;
-    states = others | bits;
-}
-
+        /** Adds a result of {@link #toBits} for the same events. */
+        public void addBits(int bits) {
+            int others = states;
+            states = others | bits;
+        }
 
         /** Returns whether earlier searches have shown that the events have none of the markers. */
         @SuppressWarnings("EnumOrdinal")

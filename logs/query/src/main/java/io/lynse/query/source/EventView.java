@@ -58,8 +58,7 @@ public interface EventView extends AutoCloseable {
     default List<ChunkTree> chunkTrees(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
         return chunks(stream, minTimeNanos, maxTimeNanos, afterSequence).stream()
-                .<ChunkTree>map(
-                        ChunkTree.Leaf::of)
+                .<ChunkTree>map(ChunkTree.Leaf::of)
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 package io.lynse.query.source;
 
-import java.util.function.Supplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The result of I/O that has been started. A scan starts many reads before it waits for the first,
@@ -23,10 +23,14 @@ public interface Pending<T> extends AutoCloseable {
     static <T> Pending<T> of(Supplier<T> await, Runnable close) {
         return new Pending<>() {
             @Override
-            public T await() { return await.get(); }
+            public T await() {
+                return await.get();
+            }
 
             @Override
-            public void close() { close.run(); }
+            public void close() {
+                close.run();
+            }
         };
     }
 }

@@ -1,8 +1,8 @@
 package io.lynse.query.source;
 
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Reads ahead in one segment of the object store, for one request. Read-ahead affects only the

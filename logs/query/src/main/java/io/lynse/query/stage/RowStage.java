@@ -1,15 +1,18 @@
 package io.lynse.query.stage;
 
-import java.util.Collection;
-import org.jspecify.annotations.Nullable;
 import io.lynse.query.expression.Row;
 import io.lynse.query.transform.RowTransform;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A stage whose output for a row does not depend on other rows, so it can run on the shards. */
-public interface RowStage extends Stage, RowTransform { @Override @Nullable Collection<String> reads();
+public interface RowStage extends Stage, RowTransform {
+    @Override
+    @Nullable Collection<String> reads();
 
     @Override
     default boolean mayChange(String field) {

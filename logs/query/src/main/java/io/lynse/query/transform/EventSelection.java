@@ -1,7 +1,5 @@
 package io.lynse.query.transform;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.lynse.query.expression.ArrayPath;
 import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
@@ -16,7 +14,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -27,7 +27,8 @@ public final class EventSelection {
     private final List<ChunkFilter> filters = new ArrayList<>();
     private final List<RowTransform> transforms = new ArrayList<>();
     private final List<Predicate<Row>> actions = new ArrayList<>();
-    private final boolean transformsDropRows; private final List<RowTransform> stages;
+    private final boolean transformsDropRows;
+    private final List<RowTransform> stages;
 
     /** The longest value that the filters require, which is likely to be the rarest. */
     private final @Nullable RequiredValue requiredValue;
@@ -36,7 +37,8 @@ public final class EventSelection {
     private final @Nullable RequiredText requiredText;
 
     public EventSelection(List<? extends RowTransform> stages) {
-        this.stages = List.copyOf(stages); boolean drops = false;
+        this.stages = List.copyOf(stages);
+        boolean drops = false;
         for (RowTransform stage : stages) {
             ChunkFilter filter = transforms.isEmpty() ? stage.chunkFilter() : null;
             if (filter != null) {
@@ -111,17 +113,17 @@ public final class EventSelection {
     }
 
     /** Returns the fields that the commands read, or null if they can read any. */
-public @Nullable Set<String> reads() {
-    var fields = new HashSet<String>();
-    for (RowTransform stage : stages) {
-        Collection<String> read = stage.reads();
-        if (read == null) return null;
-        fields.addAll(read);
+    public @Nullable Set<String> reads() {
+        var fields = new HashSet<String>();
+        for (RowTransform stage : stages) {
+            Collection<String> read = stage.reads();
+            if (read == null) return null;
+            fields.addAll(read);
+        }
+        return fields;
     }
-    return fields;
-}
 
-/** Returns whether no command can drop a row. */
+    /** Returns whether no command can drop a row. */
     public boolean keepsAll() {
         return filters.isEmpty() && !transformsDropRows;
     }

@@ -1,10 +1,10 @@
 package io.lynse.query.transform;
 
-import java.util.Collection;
 import io.lynse.query.expression.Row;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.function.Predicate;
 
 /** A command that processes each row independently. */
@@ -16,9 +16,9 @@ public interface RowTransform {
     Predicate<Row> compile();
 
     /** Returns the fields that the action reads, or null if it can read any field. */
-@Nullable Collection<String> reads();
+    @Nullable Collection<String> reads();
 
-/** Returns false only if the action keeps every row. */
+    /** Returns false only if the action keeps every row. */
     default boolean dropsRows() {
         return false;
     }

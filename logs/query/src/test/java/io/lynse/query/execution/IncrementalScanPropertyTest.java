@@ -30,7 +30,7 @@ class IncrementalScanPropertyTest {
                     "sum by (g) (count_over_time({} RANGE))",
                     "sum by (k) (rate({} |= `v` | json RANGE))",
                     "sum by (g) (bytes_over_time({} RANGE)) / sum by (g) (count_over_time({}"
-                        + " RANGE))",
+                            + " RANGE))",
                     "max_over_time({} | json | unwrap v RANGE) by (k)",
                     "last_over_time({} | json | unwrap v RANGE) by (g)",
                     "quantile_over_time(0.5, {} | json | unwrap v RANGE) by (g)");
@@ -153,7 +153,7 @@ class IncrementalScanPropertyTest {
         append(events(LongStream.rangeClosed(1, 40)));
         String query =
                 "sum by (t) (count_over_time({} | label_format t=`{{ now | unixEpochNanos }}`"
-                    + " [10ns]))";
+                        + " [10ns]))";
         for (int round = 1; round <= 2; round++) {
             assertThat(points(shard, query, 10, 40, 10)).hasSize(4);
             assertThat(shard.openedChunks).hasValue(8 * round);

@@ -14,7 +14,6 @@ import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.streams.remote.RemoteSegment;
-
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.DeletedEvents;
 import io.lynse.streams.segment.EventHash;

@@ -1,21 +1,24 @@
 package io.lynse.streams.remote;
 
-import org.slf4j.LoggerFactory;
-import io.lynse.streams.segment.ByteRange;
-import org.slf4j.Logger;
-import io.lynse.streams.segment.SegmentInput;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import com.dynatrace.hash4j.hashing.Hashing;
+
 import io.lynse.memory.LruCache;
-import java.util.function.Consumer;
-import java.util.List;
+import io.lynse.memory.MemoryUse;
+import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.LocalSegmentInput;
-import java.nio.file.Path;
-import com.dynatrace.hash4j.hashing.Hashing;
+import io.lynse.streams.segment.SegmentInput;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
-import io.lynse.memory.MemoryUse;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * An append-only file with ranges of one object. Numbers are big-endian. Thread-safe.
@@ -35,7 +38,8 @@ final class CacheFile {
     private static final int RECORD_RANGES_MAX = 1 << 16;
 
     /** An evicted table is read from its file again. */
-    private static final LruCache<CacheFile, RangeTable> TABLES = new LruCache<>(MemoryUse.REMOTE_FRAME_CACHE);
+    private static final LruCache<CacheFile, RangeTable> TABLES =
+            new LruCache<>(MemoryUse.REMOTE_FRAME_CACHE);
 
     final Path path;
     private final CacheSpace space;
@@ -44,8 +48,15 @@ final class CacheFile {
     private final Consumer<CacheFile> onRemoval;
     private long length;
 
-    /** @param onRemoval runs once, with the monitor of the space */
-    CacheFile(CacheSpace space, Path path, long identity, long length, Consumer<CacheFile> onRemoval) {
+    /**
+     * @param onRemoval runs once, with the monitor of the space
+     */
+    CacheFile(
+            CacheSpace space,
+            Path path,
+            long identity,
+            long length,
+            Consumer<CacheFile> onRemoval) {
         this.space = space;
         this.path = path;
         this.identity = identity;
@@ -54,13 +65,17 @@ final class CacheFile {
         input = new LocalSegmentInput(path);
     }
 
-    private static int headerBytes(int ranges) { return Integer.BYTES + ranges * RANGE_BYTES + Long.BYTES; }
+    private static int headerBytes(int ranges) {
+        return Integer.BYTES + ranges * RANGE_BYTES + Long.BYTES;
+    }
 
     static long recordBytes(List<ByteRange> ranges) {
         return headerBytes(ranges.size()) + ranges.stream().mapToLong(ByteRange::bytes).sum();
     }
 
-    boolean contains(ByteRange wanted) { return find(wanted) >= 0; }
+    boolean contains(ByteRange wanted) {
+        return find(wanted) >= 0;
+    }
 
     /** Reads a range without verifying it. Returns false if the file lacks it. */
     boolean read(ByteRange wanted, byte[] into) {
@@ -98,7 +113,8 @@ final class CacheFile {
     /** Returns the position of the next record. */
     private long readRecord(long start, RangeTable table) throws IOException {
         int count = readBytes(start, Integer.BYTES).getInt();
-        if (count < 1 || count > RECORD_RANGES_MAX) throw new IOException("invalid record at offset " + start);
+        if (count < 1 || count > RECORD_RANGES_MAX)
+            throw new IOException("invalid record at offset " + start);
         ByteBuffer header = readBytes(start, headerBytes(count));
         if (header.getLong(header.capacity() - Long.BYTES) != hash(header, start))
             throw new IOException("checksum mismatch at offset " + start);
@@ -122,10 +138,14 @@ final class CacheFile {
     }
 
     private long hash(ByteBuffer header, long position) {
-        return Hashing.xxh3_64(identity + position).hashBytesToLong(header.array(), 0, header.capacity() - Long.BYTES);
+        return Hashing.xxh3_64(identity + position)
+                .hashBytesToLong(header.array(), 0, header.capacity() - Long.BYTES);
     }
 
-    /** Appends some ranges of a buffer, whose {@link #recordBytes} are reserved. Returns false if that fails. */
+    /**
+     * Appends some ranges of a buffer, whose {@link #recordBytes} are reserved. Returns false if
+     * that fails.
+     */
     synchronized boolean append(List<ByteRange> ranges, RangeBuffer source) {
         ByteBuffer header = ByteBuffer.allocate(headerBytes(ranges.size())).putInt(ranges.size());
         for (ByteRange range : ranges) header.putLong(range.offset()).putInt(range.bytes());
@@ -134,7 +154,8 @@ final class CacheFile {
             RangeTable table = table();
             SegmentDownloads.write(out, header.flip());
             for (ByteRange range : ranges) SegmentDownloads.write(out, source.slice(range));
-            if (out.size() != length + recordBytes(ranges)) throw new IOException("the file has an unexpected length");
+            if (out.size() != length + recordBytes(ranges))
+                throw new IOException("the file has an unexpected length");
             length = addRanges(header, length, table);
             TABLES.put(this, table, table.heapBytes());
             return true;
@@ -149,7 +170,9 @@ final class CacheFile {
     private void discard(Exception cause) {
         // A file that was evicted meanwhile fails too, which is no fault.
         if (!space.remove(this)) return;
-        log.atWarn().addKeyValue("path", path).addKeyValue("reason", cause.toString())
+        log.atWarn()
+                .addKeyValue("path", path)
+                .addKeyValue("reason", cause.toString())
                 .log("failed to use a file of the segment cache; reading from the store");
     }
 

@@ -1,26 +1,27 @@
 package io.lynse.streams.remote;
 
-import java.time.Duration;
-import java.util.Comparator;
-import org.slf4j.LoggerFactory;
-import java.util.SequencedSet;
-import org.slf4j.Logger;
 import io.lynse.memory.MemoryPlan;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.nio.file.Files;
-import java.util.function.LongSupplier;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.StandardOpenOption;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.HashMap;
 import io.lynse.memory.MemoryUse;
+
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps the files of the {@link SegmentCache} within its size, and decides which ones to evict.
@@ -31,7 +32,9 @@ import java.util.LinkedHashSet;
  * another. With LRU, a lookup in more blocks than have room would never have a hit.
  *
  * <p><i>Data files</i> form a segmented LRU. A file starts on probation, and is protected once a
- * second query needs it. A scan therefore displaces only files on probation. If the protected space is full, only an idle file yields its place, because two scans of the same range would otherwise replace all protected files.
+ * second query needs it. A scan therefore displaces only files on probation. If the protected space
+ * is full, only an idle file yields its place, because two scans of the same range would otherwise
+ * replace all protected files.
  */
 final class CacheSpace {
     private static final Logger log = LoggerFactory.getLogger(CacheSpace.class);
@@ -39,14 +42,17 @@ final class CacheSpace {
     static final Duration IDLE_AFTER = Duration.ofMinutes(10);
 
     /** Applies to each kind of file, and bounds their heap. */
-    private static final long FILES_MAX = MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_FRAME_CACHE) / FILE_HEAP_BYTES;
+    private static final long FILES_MAX =
+            MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_FRAME_CACHE) / FILE_HEAP_BYTES;
 
     /** Files in the order of their eviction. */
     private static final class Tier {
         final SequencedSet<Usage> files;
         long bytes;
 
-        Tier(SequencedSet<Usage> files) { this.files = files; }
+        Tier(SequencedSet<Usage> files) {
+            this.files = files;
+        }
     }
 
     private static final class Usage {
@@ -56,7 +62,8 @@ final class CacheSpace {
         Tier tier;
         long bytes;
         long unwrittenBytes;
-        int writer; long usedAtNanos;
+        int writer;
+        long usedAtNanos;
 
         Usage(CacheFile file, long rank, long number, Tier tier) {
             this.file = file;
@@ -71,14 +78,19 @@ final class CacheSpace {
     private final Map<CacheFile, Usage> usages = new HashMap<>();
     private final Tier probation = new Tier(new LinkedHashSet<>());
     private final Tier reused = new Tier(new LinkedHashSet<>());
-    private final Tier indexes = new Tier(new TreeSet<>(Comparator.comparingLong((Usage each) -> each.rank).thenComparingLong(each -> each.number)));
+    private final Tier indexes =
+            new Tier(
+                    new TreeSet<>(
+                            Comparator.comparingLong((Usage each) -> each.rank)
+                                    .thenComparingLong(each -> each.number)));
     private final LongSupplier nanoClock;
     private long lastNumber;
     private long usedBytes;
     private long unwrittenBytes;
     private long evictions;
 
-    CacheSpace(long bytesMax, LongSupplier diskHeadroom, LongSupplier nanoClock) { this.nanoClock = nanoClock;
+    CacheSpace(long bytesMax, LongSupplier diskHeadroom, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.bytesMax = bytesMax;
         this.diskHeadroom = diskHeadroom;
     }
@@ -86,41 +98,50 @@ final class CacheSpace {
     /** Adds a data file, or reserves more space for it. Returns false if there is no room. */
     synchronized boolean growData(CacheFile file, long bytes, int query) {
         while (reused.bytes > reusedBytesMax()) move(reused.files.getFirst(), probation);
-    Usage existing = usages.get(file);
-    if (existing != null && existing.tier.equals(reused) && !makeProtectedRoom(bytes)) return false;
-    if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
-    if (existing == null && probation.files.size() + reused.files.size() >= FILES_MAX)
-        evict(select(List.of(probation), 1, file));
-    Usage usage = reserve(file, bytes, 0, probation);
-    usage.writer = query;
-    if (usage.tier.equals(probation)) move(usage, probation);
-    return true;
-}
-
-/** Records that a query has found its range in a data file. */
-synchronized void onHit(CacheFile file, int query) {
-    Usage usage = usages.get(file);
-    if (usage == null) return;
-    usage.usedAtNanos = nanoClock.getAsLong();
-    boolean isReused = usage.tier.equals(reused) || (usage.writer != query && makeProtectedRoom(usage.bytes));
-    move(usage, isReused ? reused : probation);
-}
-
-private boolean makeProtectedRoom(long bytes) {
-    while (reused.bytes + bytes > reusedBytesMax() || reused.files.size() >= FILES_MAX / 4 * 3) {
-        if (reused.files.isEmpty() || nanoClock.getAsLong() - reused.files.getFirst().usedAtNanos < IDLE_AFTER.toNanos()) return false;
-        move(reused.files.getFirst(), probation);
+        Usage existing = usages.get(file);
+        if (existing != null && existing.tier.equals(reused) && !makeProtectedRoom(bytes))
+            return false;
+        if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
+        if (existing == null && probation.files.size() + reused.files.size() >= FILES_MAX)
+            evict(select(List.of(probation), 1, file));
+        Usage usage = reserve(file, bytes, 0, probation);
+        usage.writer = query;
+        if (usage.tier.equals(probation)) move(usage, probation);
+        return true;
     }
-    return true;
-}
 
-/** Leaves a quarter of the space for data to new files. */
-private long reusedBytesMax() {
-    long available = usedBytes + Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong()) - indexes.bytes;
-    return Math.max(0, available / 4 * 3);
-}
+    /** Records that a query has found its range in a data file. */
+    synchronized void onHit(CacheFile file, int query) {
+        Usage usage = usages.get(file);
+        if (usage == null) return;
+        usage.usedAtNanos = nanoClock.getAsLong();
+        boolean isReused =
+                usage.tier.equals(reused)
+                        || (usage.writer != query && makeProtectedRoom(usage.bytes));
+        move(usage, isReused ? reused : probation);
+    }
 
-private static void move(Usage usage, Tier to) {
+    private boolean makeProtectedRoom(long bytes) {
+        while (reused.bytes + bytes > reusedBytesMax()
+                || reused.files.size() >= FILES_MAX / 4 * 3) {
+            if (reused.files.isEmpty()
+                    || nanoClock.getAsLong() - reused.files.getFirst().usedAtNanos
+                            < IDLE_AFTER.toNanos()) return false;
+            move(reused.files.getFirst(), probation);
+        }
+        return true;
+    }
+
+    /** Leaves a quarter of the space for data to new files. */
+    private long reusedBytesMax() {
+        long available =
+                usedBytes
+                        + Math.min(bytesMax - usedBytes, diskHeadroom.getAsLong())
+                        - indexes.bytes;
+        return Math.max(0, available / 4 * 3);
+    }
+
+    private static void move(Usage usage, Tier to) {
         usage.tier.files.remove(usage);
         usage.tier.bytes -= usage.bytes;
         usage.tier = to;
@@ -139,7 +160,8 @@ private static void move(Usage usage, Tier to) {
     }
 
     private long indexExcess(long bytes) {
-        return Math.max(indexes.bytes + bytes - bytesMax / 2, indexes.files.size() < FILES_MAX ? 0 : 1);
+        return Math.max(
+                indexes.bytes + bytes - bytesMax / 2, indexes.files.size() < FILES_MAX ? 0 : 1);
     }
 
     /**
@@ -150,14 +172,19 @@ private static void move(Usage usage, Tier to) {
     synchronized boolean growIndex(CacheFile file, long bytes, long rank, boolean exists) {
         if (!hasRoomForIndex(bytes, rank)) return false;
         evict(select(List.of(indexes), indexExcess(bytes), file));
-        if (!makeRoom(file, bytes, exists ? Long.MAX_VALUE : diskHeadroom.getAsLong(), List.of(probation, reused))) return false;
+        if (!makeRoom(
+                file,
+                bytes,
+                exists ? Long.MAX_VALUE : diskHeadroom.getAsLong(),
+                List.of(probation, reused))) return false;
         reserve(file, bytes, rank, indexes);
         if (exists) onWritten(file, bytes);
         return true;
     }
 
     private Usage reserve(CacheFile file, long bytes, long rank, Tier tierIfNew) {
-        Usage usage = usages.computeIfAbsent(file, _ -> new Usage(file, rank, ++lastNumber, tierIfNew));
+        Usage usage =
+                usages.computeIfAbsent(file, _ -> new Usage(file, rank, ++lastNumber, tierIfNew));
         usage.tier.files.add(usage);
         usage.tier.bytes += bytes;
         usage.bytes += bytes;
@@ -172,7 +199,8 @@ private static void move(Usage usage, Tier to) {
         Usage usage = usages.get(file);
         if (usage == null) throw new IOException("the file was evicted");
         Path directory = file.path.getParent();
-        if (!usage.tier.equals(indexes) && directory != null && !Files.isDirectory(directory)) Files.createDirectories(directory);
+        if (!usage.tier.equals(indexes) && directory != null && !Files.isDirectory(directory))
+            Files.createDirectories(directory);
         return FileChannel.open(file.path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
@@ -229,7 +257,10 @@ private static void move(Usage usage, Tier to) {
             if (Files.exists(file.path)) Files.deleteIfExists(file.path);
         } catch (IOException failure) {
             usedBytes += usage.bytes;
-            log.atWarn().addKeyValue("path", file.path).setCause(failure).log("failed to delete a file of the segment cache");
+            log.atWarn()
+                    .addKeyValue("path", file.path)
+                    .setCause(failure)
+                    .log("failed to delete a file of the segment cache");
         }
         return true;
     }
@@ -246,20 +277,33 @@ private static void move(Usage usage, Tier to) {
     }
 
     /** Counts all space as used, because files of an unknown size are in the cache. */
-    synchronized void disable() { usedBytes = bytesMax; }
-
-    synchronized void removeData() {
-        for (Usage each : select(List.of(probation, reused), Long.MAX_VALUE, null)) remove(each.file);
+    synchronized void disable() {
+        usedBytes = bytesMax;
     }
 
-    long bytesMax() { return bytesMax; }
+    synchronized void removeData() {
+        for (Usage each : select(List.of(probation, reused), Long.MAX_VALUE, null))
+            remove(each.file);
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
 
     /** Returns the reserved bytes, which include those that are not written yet. */
-    synchronized long usedBytes() { return usedBytes; }
+    synchronized long usedBytes() {
+        return usedBytes;
+    }
 
-    synchronized long writtenBytes() { return usedBytes - unwrittenBytes; }
+    synchronized long writtenBytes() {
+        return usedBytes - unwrittenBytes;
+    }
 
-    synchronized long indexBytes() { return indexes.bytes; }
+    synchronized long indexBytes() {
+        return indexes.bytes;
+    }
 
-    synchronized long evictions() { return evictions; }
+    synchronized long evictions() {
+        return evictions;
+    }
 }

@@ -1,16 +1,19 @@
 package io.lynse.streams.remote;
 
-import java.nio.file.Files;
-import java.util.Objects;
-import java.nio.file.Path;
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.lynse.streams.segment.ByteRange;
-import java.io.IOException;
-import java.util.List;
-import java.util.HexFormat;
-import io.lynse.streams.commit.StreamDirectory;
-import org.jspecify.annotations.Nullable;
+
 import io.lynse.query.source.EscapeMarker;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.segment.ByteRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * The ranges of one object on the disk, in an index file and a data file. Either can be evicted at
@@ -59,7 +62,9 @@ final class CachedRanges {
         return HexFormat.of().toHexDigits(Hashing.xxh3_64().hashCharsToLong(key)) + ".ranges";
     }
 
-    private Path indexPath() { return directory.resolve(indexFileName(key)); }
+    private Path indexPath() {
+        return directory.resolve(indexFileName(key));
+    }
 
     private CacheFile newFile(Path path, long length) {
         var identity = Hashing.xxh3_64().hashStream().putInt(VERSION).putString(key);
@@ -96,14 +101,19 @@ final class CachedRanges {
         return file != null && file.read(wanted, into);
     }
 
-    boolean hasRoomForIndex(long bytes) { return cache.space.hasRoomForIndex(bytes, rank); }
+    boolean hasRoomForIndex(long bytes) {
+        return cache.space.hasRoomForIndex(bytes, rank);
+    }
 
     /** Returns false if the ranges were not stored. */
     boolean addToIndex(List<ByteRange> ranges, RangeBuffer source) {
         CacheFile file;
         synchronized (cache.space) {
             file = Objects.requireNonNullElseGet(index, () -> newFile(indexPath(), 0));
-            if (closed || !cache.space.growIndex(file, CacheFile.recordBytes(ranges), rank, /* exists= */ false)) return false;
+            if (closed
+                    || !cache.space.growIndex(
+                            file, CacheFile.recordBytes(ranges), rank, /* exists= */ false))
+                return false;
             index = file;
         }
         return file.append(ranges, source);
@@ -114,7 +124,9 @@ final class CachedRanges {
         CacheFile file;
         synchronized (cache.space) {
             file = Objects.requireNonNullElseGet(data, () -> newFile(cache.newPath(), 0));
-            if (closed || !cache.space.growData(file, CacheFile.recordBytes(ranges), requester.id())) return false;
+            if (closed
+                    || !cache.space.growData(file, CacheFile.recordBytes(ranges), requester.id()))
+                return false;
             data = file;
         }
         return file.append(ranges, source);

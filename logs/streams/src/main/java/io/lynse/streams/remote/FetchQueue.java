@@ -1,24 +1,26 @@
 package io.lynse.streams.remote;
 
-import java.util.LinkedHashMap;
-import io.lynse.query.source.ScanWait;
-import java.util.function.Supplier;
-import io.lynse.streams.segment.ByteRange;
 import io.lynse.error.LynseException;
-import java.util.concurrent.Executor;
-import java.util.SequencedSet;
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.Map;
-import java.util.List;
 import io.lynse.memory.MemoryAccount;
-import java.util.HashMap;
+import io.lynse.query.source.ScanWait;
+import io.lynse.streams.segment.ByteRange;
+
 import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Sends the range requests of a process, and holds their responses until they are read. Queries
@@ -28,12 +30,14 @@ import java.util.LinkedHashSet;
  * regardless, so no query waits for the memory of another. Without budget, its response goes only
  * to the waiting readers and to the disk cache.
  *
- * <p>Queries take turns. Requests for data leave a quarter of the budget to those for indexes, so scans do not delay lookups.
+ * <p>Queries take turns. Requests for data leave a quarter of the budget to those for indexes, so
+ * scans do not delay lookups.
  */
 final class FetchQueue {
-    /** @param query the {@link Requester#id} */
-record Request(ByteRange range, RangeKind kind, int query, Supplier<RangeBuffer> download) {}
-
+    /**
+     * @param query the {@link Requester#id}
+     */
+    record Request(ByteRange range, RangeKind kind, int query, Supplier<RangeBuffer> download) {}
 
     /** One request. The monitor of the queue guards the mutable fields. */
     static final class Fetch {
@@ -50,7 +54,8 @@ record Request(ByteRange range, RangeKind kind, int query, Supplier<RangeBuffer>
 
         private Fetch(Object object, Request request) {
             this.object = object;
-            this.request = request; range = request.range;
+            this.request = request;
+            range = request.range;
         }
     }
 
@@ -59,10 +64,9 @@ record Request(ByteRange range, RangeKind kind, int query, Supplier<RangeBuffer>
     private final MemoryAccount memory;
     private final Map<Object, List<Fetch>> byObject = new HashMap<>();
     private final SequencedSet<Fetch> awaited = new LinkedHashSet<>();
-    
 
-/** The read-ahead of each query that has not started, in the order of the turns. */
-private final LinkedHashMap<Integer, SequencedSet<Fetch>> queued = new LinkedHashMap<>();
+    /** The read-ahead of each query that has not started, in the order of the turns. */
+    private final LinkedHashMap<Integer, SequencedSet<Fetch>> queued = new LinkedHashMap<>();
 
     private int running;
 
@@ -97,16 +101,16 @@ private final LinkedHashMap<Integer, SequencedSet<Fetch>> queued = new LinkedHas
     @Nullable RangeBuffer await(Fetch fetch) {
         Future<RangeBuffer> response = expedite(fetch);
         return response == null ? null : await(fetch, response);
-}
-
-/** A failure stays listed until one reader has received it, so that its retry has a backoff. */
-private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
-    try {
-        return ScanWait.await(response);
-    } finally {
-        if (response.state() == Future.State.FAILED) drop(fetch);
     }
-}
+
+    /** A failure stays listed until one reader has received it, so that its retry has a backoff. */
+    private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
+        try {
+            return ScanWait.await(response);
+        } finally {
+            if (response.state() == Future.State.FAILED) drop(fetch);
+        }
+    }
 
     /** Sends a request that is shared with no other reader, and waits for the response. */
     RangeBuffer fetchAlone(Request request) {
@@ -122,7 +126,8 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
             response = expedite(fetch);
         }
         try {
-            if (response == null) throw stopping(new RejectedExecutionException()); return await(fetch, response);
+            if (response == null) throw stopping(new RejectedExecutionException());
+            return await(fetch, response);
         } finally {
             release(List.of(fetch));
         }
@@ -137,7 +142,10 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
         return response;
     }
 
-    /** A running request is completed for the disk cache, so that a retry of its query makes progress. */
+    /**
+     * A running request is completed for the disk cache, so that a retry of its query makes
+     * progress.
+     */
     synchronized void release(List<Fetch> fetches) {
         for (Fetch fetch : fetches) if (--fetch.leases == 0 && !fetch.isRunning) drop(fetch);
         dispatch();
@@ -150,7 +158,8 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
 
     private void unlist(Object object, Predicate<Fetch> matches) {
         List<Fetch> fetches = byObject.get(object);
-        if (fetches != null && fetches.removeIf(matches) && fetches.isEmpty()) byObject.remove(object);
+        if (fetches != null && fetches.removeIf(matches) && fetches.isEmpty())
+            byObject.remove(object);
     }
 
     private synchronized void drop(Fetch fetch) {
@@ -163,39 +172,43 @@ private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
 
     private void dequeue(Fetch fetch) {
         if (!removeQueued(fetch)) awaited.remove(fetch);
-}
-
-/** Also ends the turn of the fetch's query. */
-private boolean removeQueued(Fetch fetch) {
-    SequencedSet<Fetch> ofQuery = queued.get(fetch.request.query);
-    if (ofQuery == null || !ofQuery.remove(fetch)) return false;
-    if (ofQuery.isEmpty()) queued.remove(fetch.request.query);
-    else queued.putLast(fetch.request.query, ofQuery);
-    return true;
-}
-
-private void dispatch() {
-    while (running < runningMax) {
-        Fetch next = admitNext();
-        if (next == null) return;
-        start(next);
     }
-}
 
-private @Nullable Fetch admitNext() {
-    if (!awaited.isEmpty()) {
-        tryReserve(awaited.getFirst());
-        return awaited.getFirst();
+    /** Also ends the turn of the fetch's query. */
+    private boolean removeQueued(Fetch fetch) {
+        SequencedSet<Fetch> ofQuery = queued.get(fetch.request.query);
+        if (ofQuery == null || !ofQuery.remove(fetch)) return false;
+        if (ofQuery.isEmpty()) queued.remove(fetch.request.query);
+        else queued.putLast(fetch.request.query, ofQuery);
+        return true;
     }
-    for (SequencedSet<Fetch> ofQuery : queued.values()) if (tryReserve(ofQuery.getFirst())) return ofQuery.getFirst();
-    return null;
-}
 
-private boolean tryReserve(Fetch fetch) {
-    int bytes = fetch.range.bytes();
-    fetch.isBudgeted = (fetch.request.kind == RangeKind.INDEX || memory.usedBytes() + bytes <= memory.bytesMax() / 4 * 3) && memory.tryReserve(bytes);
-    return fetch.isBudgeted;
-}
+    private void dispatch() {
+        while (running < runningMax) {
+            Fetch next = admitNext();
+            if (next == null) return;
+            start(next);
+        }
+    }
+
+    private @Nullable Fetch admitNext() {
+        if (!awaited.isEmpty()) {
+            tryReserve(awaited.getFirst());
+            return awaited.getFirst();
+        }
+        for (SequencedSet<Fetch> ofQuery : queued.values())
+            if (tryReserve(ofQuery.getFirst())) return ofQuery.getFirst();
+        return null;
+    }
+
+    private boolean tryReserve(Fetch fetch) {
+        int bytes = fetch.range.bytes();
+        fetch.isBudgeted =
+                (fetch.request.kind == RangeKind.INDEX
+                                || memory.usedBytes() + bytes <= memory.bytesMax() / 4 * 3)
+                        && memory.tryReserve(bytes);
+        return fetch.isBudgeted;
+    }
 
     private void start(Fetch fetch) {
         CompletableFuture<RangeBuffer> response = Objects.requireNonNull(fetch.response);

@@ -11,10 +11,14 @@ record ForwardingInput(RemoteObject object, RangeSource source) implements Segme
     }
 
     @Override
-    public String name() { return object.location(); }
+    public String name() {
+        return object.location();
+    }
 
     @Override
-    public long length() { return object.bytes; }
+    public long length() {
+        return object.bytes;
+    }
 
     @Override
     public void read(long position, byte[] into, int length) {

@@ -1,6 +1,5 @@
 package io.lynse.streams.remote;
 
-
 /** The cause of a failed read whose object is missing or corrupt in the store. */
 final class LostSegmentException extends Exception {
     private static final long serialVersionUID = 1;
@@ -12,5 +11,7 @@ final class LostSegmentException extends Exception {
         this.key = key;
     }
 
-    boolean concerns(String objectKey) { return key.equals(objectKey); }
+    boolean concerns(String objectKey) {
+        return key.equals(objectKey);
+    }
 }

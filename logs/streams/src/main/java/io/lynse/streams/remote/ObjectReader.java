@@ -1,16 +1,21 @@
 package io.lynse.streams.remote;
 
 import io.lynse.query.budget.StoreRetry;
-import java.util.ArrayList;
 import io.lynse.streams.segment.ByteRange;
-import java.util.function.Function;
 import io.lynse.streams.segment.ChunkLayout;
-import java.util.List;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentInput;
+
 import org.jspecify.annotations.Nullable;
 
-/** Reads an object from the prefetched responses, from the disk cache, or else from the store. Not thread-safe. */
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads an object from the prefetched responses, from the disk cache, or else from the store. Not
+ * thread-safe.
+ */
 final class ObjectReader {
     private final RemoteObject object;
     private final RangeKind kind;
@@ -37,16 +42,22 @@ final class ObjectReader {
      * @throws LynseException Unavailable if the store fails, or if the object is lost
      */
     <T> T decode(Function<SegmentInput, T> decode) {
-        return verified(usesCache -> decode.apply(new ForwardingInput(object, (range, into) -> read(range, into, usesCache))));
+        return verified(
+                usesCache ->
+                        decode.apply(
+                                new ForwardingInput(
+                                        object, (range, into) -> read(range, into, usesCache))));
     }
 
     /** Reads and verifies a frame, or a page of a filter. */
     void readFrame(ByteRange frame, byte[] into) {
-        verified(usesCache -> {
-            read(frame, into, usesCache);
-            if (ChunkLayout.endsWithChecksum(into, 0, frame.bytes())) return true;
-            throw new CorruptSegmentException(object.location(), "checksum mismatch at offset " + frame.offset());
-        });
+        verified(
+                usesCache -> {
+                    read(frame, into, usesCache);
+                    if (ChunkLayout.endsWithChecksum(into, 0, frame.bytes())) return true;
+                    throw new CorruptSegmentException(
+                            object.location(), "checksum mismatch at offset " + frame.offset());
+                });
     }
 
     private <T> T verified(Function<Boolean, T> read) {
@@ -73,7 +84,14 @@ final class ObjectReader {
         if (found == null) {
             if (usesCache && object.cached.read(wanted, into)) return into;
             onMiss.run();
-            found = object.fetch(units.stream().filter(unit -> unit.contains(wanted)).findFirst().orElse(wanted), kind, usesCache);
+            found =
+                    object.fetch(
+                            units.stream()
+                                    .filter(unit -> unit.contains(wanted))
+                                    .findFirst()
+                                    .orElse(wanted),
+                            kind,
+                            usesCache);
         }
         buffer = found;
         found.copy(wanted, into);

@@ -1,7 +1,8 @@
 package io.lynse.streams.remote;
 
-import java.nio.ByteBuffer;
 import io.lynse.streams.segment.ByteRange;
+
+import java.nio.ByteBuffer;
 
 /** A range of an object on the heap. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -10,5 +11,7 @@ record RangeBuffer(ByteRange range, byte[] bytes) {
         return ByteBuffer.wrap(bytes, (int) (part.offset() - range.offset()), part.bytes());
     }
 
-    void copy(ByteRange part, byte[] into) { slice(part).get(into, 0, part.bytes()); }
+    void copy(ByteRange part, byte[] into) {
+        slice(part).get(into, 0, part.bytes());
+    }
 }

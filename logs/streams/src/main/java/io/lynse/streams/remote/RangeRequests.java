@@ -9,7 +9,7 @@ import java.util.List;
 /** Combines ranges into requests. */
 final class RangeRequests {
     /** Longer requests would leave fewer in flight within the same budget of bytes. */
-static final int COALESCED_BYTES_MAX = 1 << 20;
+    static final int COALESCED_BYTES_MAX = 1 << 20;
 
     private RangeRequests() {}
 
@@ -31,6 +31,4 @@ static final int COALESCED_BYTES_MAX = 1 << 20;
         }
         return requests;
     }
-
-    
 }

@@ -1,9 +1,13 @@
 package io.lynse.streams.remote;
 
 import io.lynse.streams.segment.ByteRange;
+
 import java.util.Arrays;
 
-/** The positions of an object's ranges in a {@link CacheFile}. No range contains another. Not thread-safe. */
+/**
+ * The positions of an object's ranges in a {@link CacheFile}. No range contains another. Not
+ * thread-safe.
+ */
 final class RangeTable {
     private long[] offsets = new long[4];
     private long[] ends = new long[4];
@@ -13,7 +17,9 @@ final class RangeTable {
     /** Returns the position of the wanted bytes, or -1 if no single range contains them. */
     long find(ByteRange wanted) {
         int at = floor(wanted.offset());
-        return at < 0 || ends[at] < wanted.end() ? -1 : positions[at] + wanted.offset() - offsets[at];
+        return at < 0 || ends[at] < wanted.end()
+                ? -1
+                : positions[at] + wanted.offset() - offsets[at];
     }
 
     private int floor(long offset) {
@@ -24,7 +30,9 @@ final class RangeTable {
     /** Adds a range, unless a longer one contains it. It replaces the ranges that it contains. */
     void add(ByteRange range, long position) {
         int floor = floor(range.offset());
-        if (floor >= 0 && ends[floor] >= range.end() && ends[floor] - offsets[floor] > range.bytes()) return;
+        if (floor >= 0
+                && ends[floor] >= range.end()
+                && ends[floor] - offsets[floor] > range.bytes()) return;
         int from = floor(range.offset() - 1) + 1;
         int to = from;
         while (to < size && ends[to] <= range.end()) to++;
@@ -41,5 +49,7 @@ final class RangeTable {
         return result;
     }
 
-    long heapBytes() { return 80 + 3L * Long.BYTES * offsets.length; }
+    long heapBytes() {
+        return 80 + 3L * Long.BYTES * offsets.length;
+    }
 }

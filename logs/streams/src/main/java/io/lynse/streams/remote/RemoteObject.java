@@ -1,21 +1,25 @@
 package io.lynse.streams.remote;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.lynse.query.source.Pending;
-import java.util.function.Supplier;
-import io.lynse.streams.segment.ByteRange;
 import io.lynse.error.LynseException;
-import io.lynse.streams.segment.SegmentInput;
-import java.util.ArrayList;
-import java.util.function.Function;
-import java.util.List;
-import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.query.budget.StoreRetry;
-import io.lynse.streams.commit.StreamDirectory;
-import org.jspecify.annotations.Nullable;
+import io.lynse.query.source.Pending;
 import io.lynse.query.source.RemoteChunks;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.SegmentInput;
 
-/** An immutable object in the store, whose ranges are read through the {@link SegmentCache}. Thread-safe. */
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * An immutable object in the store, whose ranges are read through the {@link SegmentCache}.
+ * Thread-safe.
+ */
 public final class RemoteObject {
     /** Ranks every summary above the filters of all segments. */
     private static final long SUMMARY_RANK = 1L << 60;
@@ -25,7 +29,9 @@ public final class RemoteObject {
     final long bytes;
     private final String key;
 
-    /** @param rank the cache keeps the index files with the highest ranks */
+    /**
+     * @param rank the cache keeps the index files with the highest ranks
+     */
     RemoteObject(SegmentCache cache, StreamDirectory directory, String key, long bytes, long rank) {
         this.cache = cache;
         this.key = key;
@@ -38,12 +44,19 @@ public final class RemoteObject {
      *
      * @param arrivalMillis the arrival time of the block's newest event
      */
-    public static RemoteObject summary(SegmentCache cache, StreamDirectory directory, String key, long bytes, long arrivalMillis) {
+    public static RemoteObject summary(
+            SegmentCache cache,
+            StreamDirectory directory,
+            String key,
+            long bytes,
+            long arrivalMillis) {
         return new RemoteObject(cache, directory, key, bytes, SUMMARY_RANK + arrivalMillis);
     }
 
     /** Returns the name of the file that an object can have in its replica's directory. */
-    public static String cacheFileName(String key) { return CachedRanges.indexFileName(key); }
+    public static String cacheFileName(String key) {
+        return CachedRanges.indexFileName(key);
+    }
 
     /**
      * Starts to fetch ranges that many queries need.
@@ -55,7 +68,9 @@ public final class RemoteObject {
     }
 
     <T> Pending<T> start(List<ByteRange> ranges, RangeKind kind, Function<SegmentInput, T> decode) {
-        return Pending.of(() -> new ObjectReader(this, kind, ranges, () -> {}).decode(decode), prefetch(ranges, kind)::close);
+        return Pending.of(
+                () -> new ObjectReader(this, kind, ranges, () -> {}).decode(decode),
+                prefetch(ranges, kind)::close);
     }
 
     /** Is like {@link #start}, but waits. */
@@ -85,13 +100,16 @@ public final class RemoteObject {
         cache.hits.add((long) ranges.size() - missing.size());
         cache.misses.add(missing.size());
         for (ByteRange request : RangeRequests.coalesce(missing, kind.gapBytesMax)) {
-            List<ByteRange> kept = RangeRequests.coalesce(missing.stream().filter(request::contains).toList(), 0);
+            List<ByteRange> kept =
+                    RangeRequests.coalesce(missing.stream().filter(request::contains).toList(), 0);
             fetches.add(cache.fetches.add(this, request(request, kept, kind)));
         }
         var closed = new AtomicBoolean(fetches.isEmpty());
-        return Pending.of(() -> awaitAll(fetches), () -> {
-            if (!closed.getAndSet(true)) cache.fetches.release(fetches);
-        });
+        return Pending.of(
+                () -> awaitAll(fetches),
+                () -> {
+                    if (!closed.getAndSet(true)) cache.fetches.release(fetches);
+                });
     }
 
     private boolean awaitAll(List<FetchQueue.Fetch> fetches) {
@@ -117,22 +135,30 @@ public final class RemoteObject {
         }
     }
 
-    /** @param mayShare whether the response to another reader's request suffices */
+    /**
+     * @param mayShare whether the response to another reader's request suffices
+     */
     RangeBuffer fetch(ByteRange range, RangeKind kind, boolean mayShare) {
         cache.misses.increment();
         FetchQueue.Request request = request(range, List.of(range), kind);
-return mayShare ? cache.fetches.fetch(this, request) : cache.fetches.fetchAlone(request);
-}
+        return mayShare ? cache.fetches.fetch(this, request) : cache.fetches.fetchAlone(request);
+    }
 
-/** @param kept the parts of the range to cache */
-private FetchQueue.Request request(ByteRange range, List<ByteRange> kept, RangeKind kind) {
-    Requester requester = Requester.current();
-    return new FetchQueue.Request(range, kind, requester.id(), () -> download(range, kept, kind, requester));
-}
+    /**
+     * @param kept the parts of the range to cache
+     */
+    private FetchQueue.Request request(ByteRange range, List<ByteRange> kept, RangeKind kind) {
+        Requester requester = Requester.current();
+        return new FetchQueue.Request(
+                range, kind, requester.id(), () -> download(range, kept, kind, requester));
+    }
 
-    private RangeBuffer download(ByteRange request, List<ByteRange> kept, RangeKind kind, Requester requester) {
+    private RangeBuffer download(
+            ByteRange request, List<ByteRange> kept, RangeKind kind, Requester requester) {
         RangeBuffer response = cache.downloads.read(key, request, requester.control());
-        boolean isCached = (kind == RangeKind.INDEX && cached.addToIndex(kept, response)) || cached.addToData(kept, response, requester);
+        boolean isCached =
+                (kind == RangeKind.INDEX && cached.addToIndex(kept, response))
+                        || cached.addToData(kept, response, requester);
         if (!isCached) cache.bypasses.increment();
         return response;
     }
@@ -144,7 +170,9 @@ private FetchQueue.Request request(ByteRange range, List<ByteRange> kept, RangeK
     }
 
     /** Returns the failure that reports this object as lost. */
-    LynseException lost(CorruptSegmentException corruption) { return cache.downloads.corrupt(key, corruption); }
+    LynseException lost(CorruptSegmentException corruption) {
+        return cache.downloads.corrupt(key, corruption);
+    }
 
     /** Returns whether a read has failed because this object is missing or corrupt in the store. */
     public boolean isReportedLostBy(LynseException failure) {
@@ -152,11 +180,15 @@ private FetchQueue.Request request(ByteRange range, List<ByteRange> kept, RangeK
     }
 
     /** Returns the full location of the object, for messages. */
-    public String location() { return cache.downloads.locate(key); }
+    public String location() {
+        return cache.downloads.locate(key);
+    }
 
     /**
      * Removes the object from the cache. A query that started earlier reads from the store, so it
      * leaves no deleted events on the disk.
      */
-    public void close() { cached.close(); }
+    public void close() {
+        cached.close();
+    }
 }

@@ -1,9 +1,10 @@
 package io.lynse.streams.remote;
 
-import io.lynse.query.budget.QueryBudget;
-import java.util.function.Supplier;
-import io.lynse.query.budget.QueryWork;
 import io.lynse.model.request.QueryControl;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
+
+import java.util.function.Supplier;
 
 /**
  * The query on whose behalf a thread reads.
@@ -19,7 +20,9 @@ record Requester(QueryControl control, int id) {
         QueryBudget budget = QueryWork.currentBudget();
         if (budget == null) return INHERITED.orElse(NONE);
         QueryControl control = budget.deadline().control();
-        return new Requester(control, System.identityHashCode(control.equals(QueryControl.NONE) ? budget : control));
+        return new Requester(
+                control,
+                System.identityHashCode(control.equals(QueryControl.NONE) ? budget : control));
     }
 
     /** Runs a read for this query on a thread that is not a query thread. */

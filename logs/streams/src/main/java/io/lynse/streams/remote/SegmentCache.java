@@ -1,14 +1,13 @@
 package io.lynse.streams.remote;
 
-import io.lynse.query.source.ScanWait;
-import io.lynse.query.source.Pending;
-import io.lynse.memory.MemoryPool;
-import java.util.concurrent.Future;
-import io.lynse.memory.MemoryUse;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.query.source.Pending;
+import io.lynse.query.source.ScanWait;
 import io.lynse.storage.disk.DiskBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -33,7 +32,8 @@ import java.util.function.Supplier;
 /**
  * The disk cache of remote segments, which all replicas of a process share. Thread-safe.
  *
- * <p>It holds the {@link CachedRanges} of each {@link RemoteObject}. The {@link FetchQueue} sends the requests, and {@link CacheSpace} keeps the files within the limit.
+ * <p>It holds the {@link CachedRanges} of each {@link RemoteObject}. The {@link FetchQueue} sends
+ * the requests, and {@link CacheSpace} keeps the files within the limit.
  *
  * <p>The cache also yields to the {@link DiskBudget}: it does not grow into the soft watermark, and
  * it shrinks when other files need the space. A reader never waits for space.
@@ -105,7 +105,12 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
             throw new IllegalArgumentException("the cache size must not be negative: " + bytesMax);
         downloads = new SegmentDownloads(store);
         space = new CacheSpace(store == null ? 0 : bytesMax, diskHeadroom, System::nanoTime);
-        fetches = new FetchQueue(threads, PARALLEL_RANGES, MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD)); this.directory = directory;
+        fetches =
+                new FetchQueue(
+                        threads,
+                        PARALLEL_RANGES,
+                        MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD));
+        this.directory = directory;
         cleaned = store == null;
     }
 
@@ -138,8 +143,6 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
         return directory.resolve(lastFileNumber.incrementAndGet() + SUFFIX);
     }
 
-    
-
     static void logWriteFailure(Path file, Exception failure) {
         log.atWarn()
                 .addKeyValue("path", file)
@@ -148,17 +151,18 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
     }
 
     /**
- * Starts dependent reads of the current query on a virtual thread, so they must compute little. The
- * wait repeats them after a transient failure.
- */
-public <T> Pending<T> startRead(Supplier<T> io) {
-    Future<T> first = start(io);
-    return () -> ScanWait.await(first, () -> start(io));
-}
+     * Starts dependent reads of the current query on a virtual thread, so they must compute little.
+     * The wait repeats them after a transient failure.
+     */
+    public <T> Pending<T> startRead(Supplier<T> io) {
+        Future<T> first = start(io);
+        return () -> ScanWait.await(first, () -> start(io));
+    }
 
-private <T> CompletableFuture<T> start(Supplier<T> io) {
-Requester requester = Requester.current();
-try { return CompletableFuture.supplyAsync(() -> requester.call(io), threads);
+    private <T> CompletableFuture<T> start(Supplier<T> io) {
+        Requester requester = Requester.current();
+        try {
+            return CompletableFuture.supplyAsync(() -> requester.call(io), threads);
         } catch (RejectedExecutionException closed) {
             return CompletableFuture.failedFuture(unavailable("the node is stopping", closed));
         }
@@ -172,8 +176,6 @@ try { return CompletableFuture.supplyAsync(() -> requester.call(io), threads);
             return CompletableFuture.failedFuture(unavailable("the node is stopping", closed));
         }
     }
-
-    
 
     static LynseException unavailable(String reason, Exception cause) {
         return new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER), cause);

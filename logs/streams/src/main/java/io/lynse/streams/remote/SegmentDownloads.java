@@ -1,7 +1,5 @@
 package io.lynse.streams.remote;
 
-import io.lynse.model.request.QueryControl;
-import io.lynse.model.request.StoreReads;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -9,11 +7,12 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.error.ReasonCode;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.StoreReads;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CorruptSegmentException;
-import io.lynse.streams.segment.HeapSegmentInput;
 import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
@@ -52,21 +51,23 @@ final class SegmentDownloads {
 
     /** Reads a range. The caller verifies the checksums of the frames in it. */
     RangeBuffer read(String key, ByteRange range, QueryControl control) {
-    var bytes = ByteBuffer.allocate(range.bytes());
-    limit.run(() -> {
-        ObjectStore counted = countRequest(key); control.addStoreReads(new StoreReads(1, 0)); try (InputStream in = counted.get(key, range.offset(), range.bytes())) {
-            transfer(key, in, range.bytes(), bytes::put);
-        } catch (IOException | ObjectStoreException failure) {
-            throw failed(key, failure);
-        } finally {
-            control.addStoreReads(new StoreReads(0, bytes.position()));
-        }
-    });
-    return new RangeBuffer(range, bytes.array());
-}
+        var bytes = ByteBuffer.allocate(range.bytes());
+        limit.run(
+                () -> {
+                    ObjectStore counted = countRequest(key);
+                    control.addStoreReads(new StoreReads(1, 0));
+                    try (InputStream in = counted.get(key, range.offset(), range.bytes())) {
+                        transfer(key, in, range.bytes(), bytes::put);
+                    } catch (IOException | ObjectStoreException failure) {
+                        throw failed(key, failure);
+                    } finally {
+                        control.addStoreReads(new StoreReads(0, bytes.position()));
+                    }
+                });
+        return new RangeBuffer(range, bytes.array());
+    }
 
-    private void transfer(
-            String key, InputStream in, long bytes, Consumer<ByteBuffer> out)
+    private void transfer(String key, InputStream in, long bytes, Consumer<ByteBuffer> out)
             throws IOException {
         var buffer = new byte[(int) Math.min(bytes, BUFFER_BYTES)];
         for (long remaining = bytes; remaining > 0; ) {
@@ -94,7 +95,8 @@ final class SegmentDownloads {
     private void copy(SegmentObject object, FileChannel out) {
         var crc = new CRC32();
         try (InputStream in = countRequest(object.key()).get(object.key(), 0)) {
-            transfer(object.key(),
+            transfer(
+                    object.key(),
                     in,
                     object.description().bytes(),
                     piece -> {
@@ -113,10 +115,14 @@ final class SegmentDownloads {
     static void write(FileChannel out, ByteBuffer bytes) {
         try {
             // The JDK caches a direct buffer per thread that is as large as its largest write.
-while (bytes.hasRemaining()) {
-    int written = out.write(bytes.slice(bytes.position(), Math.min(bytes.remaining(), BUFFER_BYTES)));
-    bytes.position(bytes.position() + written);
-}
+            while (bytes.hasRemaining()) {
+                int written =
+                        out.write(
+                                bytes.slice(
+                                        bytes.position(),
+                                        Math.min(bytes.remaining(), BUFFER_BYTES)));
+                bytes.position(bytes.position() + written);
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

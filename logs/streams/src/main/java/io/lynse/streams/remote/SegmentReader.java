@@ -1,19 +1,21 @@
 package io.lynse.streams.remote;
 
-import io.lynse.query.source.SegmentKey;
-import io.lynse.query.source.Pending;
-import io.lynse.streams.segment.ByteRange;
-import io.lynse.streams.segment.SegmentInput;
 import io.lynse.query.source.EventChunk;
-import java.util.stream.IntStream;
-import java.util.ArrayList;
-import java.util.Set;
-import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.query.source.Pending;
+import io.lynse.query.source.SegmentKey;
+import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.ChunkLayout;
-import java.util.List;
 import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.streams.segment.SegmentInput;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Maps one request's reads of a remote segment to ranges of its object. Thread-safe. */
 final class SegmentReader implements SegmentIndex.ChunkSource {
@@ -25,7 +27,9 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     private static final class NotIndexedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        NotIndexedException() { super(null, null, false, false); }
+        NotIndexedException() {
+            super(null, null, false, false);
+        }
     }
 
     private final RemoteSegment segment;
@@ -43,38 +47,58 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     public Pending<Boolean> prefetch(List<EventChunk> chunks, Part part) {
         IntStream numbers = chunks.stream().mapToInt(SegmentIndex::numberOf);
         return switch (part) {
-            case Part.LabelTable _ -> object.prefetch(index.labels().bytes() == 0 ? List.of() : List.of(index.labels()), segment.indexKind());
-            case Part.Directories(Part next) -> prefetchDirectories(numbers.filter(chunk -> isWorthSplitting(chunk, next)).boxed().toList());
-            case Part.Filters _ -> prefetchFilters(numbers.filter(chunk -> isWorthSplitting(chunk, part)));
-            case Part.Columns(Set<String> fields) -> object.prefetch(numbers.boxed().flatMap(chunk -> columns(chunk, fields).stream()).toList(), RangeKind.DATA);
-            case Part.Whole _ -> object.prefetch(numbers.mapToObj(index::range).toList(), RangeKind.DATA);
+            case Part.LabelTable _ ->
+                    object.prefetch(
+                            index.labels().bytes() == 0 ? List.of() : List.of(index.labels()),
+                            segment.indexKind());
+            case Part.Directories(Part next) ->
+                    prefetchDirectories(
+                            numbers.filter(chunk -> isWorthSplitting(chunk, next))
+                                    .boxed()
+                                    .toList());
+            case Part.Filters _ ->
+                    prefetchFilters(numbers.filter(chunk -> isWorthSplitting(chunk, part)));
+            case Part.Columns(Set<String> fields) ->
+                    object.prefetch(
+                            numbers.boxed()
+                                    .flatMap(chunk -> columns(chunk, fields).stream())
+                                    .toList(),
+                            RangeKind.DATA);
+            case Part.Whole _ ->
+                    object.prefetch(numbers.mapToObj(index::range).toList(), RangeKind.DATA);
         };
     }
 
     private boolean isWorthSplitting(int chunk, Part part) {
         int bytes = index.range(chunk).bytes();
-        if (!(part instanceof Part.Filters(boolean onlyIfKept))) return bytes >= SPLIT_CHUNK_BYTES_MIN;
+        if (!(part instanceof Part.Filters(boolean onlyIfKept)))
+            return bytes >= SPLIT_CHUNK_BYTES_MIN;
         return bytes >= FILTERED_CHUNK_BYTES_MIN && (!onlyIfKept || segment.hasRoomForFilters());
     }
 
     /** Decodes the directories to the heap, because the disk cache may have no room for them. */
-private Pending<Boolean> prefetchDirectories(List<Integer> chunks) {
-    return object.prefetch(chunks.stream().map(index::directory).toList(), segment.indexKind()).map(fetched -> {
-        if (fetched) for (int chunk : chunks) index.layout(chunk, openIndex());
-        return fetched;
-    });
-}
+    private Pending<Boolean> prefetchDirectories(List<Integer> chunks) {
+        return object.prefetch(chunks.stream().map(index::directory).toList(), segment.indexKind())
+                .map(
+                        fetched -> {
+                            if (fetched) for (int chunk : chunks) index.layout(chunk, openIndex());
+                            return fetched;
+                        });
+    }
 
-private Pending<Boolean> prefetchFilters(IntStream chunks) {
+    private Pending<Boolean> prefetchFilters(IntStream chunks) {
         var ranges = new ArrayList<ByteRange>();
-        chunks.forEach(chunk -> {
-            ChunkLayout layout = findLayout(chunk);
-            if (layout != null) ranges.addAll(layout.indexedRanges());
-        });
-        return object.prefetch(ranges, segment.indexKind()).map(fetched -> {
-            if (fetched) object.cache.filterFetches.increment();
-            return fetched;
-        });
+        chunks.forEach(
+                chunk -> {
+                    ChunkLayout layout = findLayout(chunk);
+                    if (layout != null) ranges.addAll(layout.indexedRanges());
+                });
+        return object.prefetch(ranges, segment.indexKind())
+                .map(
+                        fetched -> {
+                            if (fetched) object.cache.filterFetches.increment();
+                            return fetched;
+                        });
     }
 
     private List<ByteRange> columns(int chunk, Set<String> fields) {
@@ -83,33 +107,55 @@ private Pending<Boolean> prefetchFilters(IntStream chunks) {
         if (layout == null) return whole;
         List<ByteRange> ranges = layout.rangesOf(fields);
         // Whole chunks coalesce into fewer requests, and serve every later query.
-        return 2 * ranges.stream().mapToLong(ByteRange::bytes).sum() > index.range(chunk).bytes() ? whole : ranges;
+        return 2 * ranges.stream().mapToLong(ByteRange::bytes).sum() > index.range(chunk).bytes()
+                ? whole
+                : ranges;
     }
 
     /** Returns null if the directory is not cached. Does not wait for the store. */
     private @Nullable ChunkLayout findLayout(int chunk) {
         try {
-            return index.layout(chunk, new ForwardingInput(object, (frame, into) -> {
-                if (!object.cached.read(frame, into)) throw new NotIndexedException();
-            }));
+            return index.layout(
+                    chunk,
+                    new ForwardingInput(
+                            object,
+                            (frame, into) -> {
+                                if (!object.cached.read(frame, into))
+                                    throw new NotIndexedException();
+                            }));
         } catch (NotIndexedException | CorruptSegmentException unusable) {
             return null;
         }
     }
 
     @Override
-    public int storedBytes(EventChunk chunk) { return index.range(SegmentIndex.numberOf(chunk)).bytes(); }
+    public int storedBytes(EventChunk chunk) {
+        return index.range(SegmentIndex.numberOf(chunk)).bytes();
+    }
 
     @Override
     public boolean testIndex(EventChunk chunk, Predicate<EventChunk> test) {
         int number = SegmentIndex.numberOf(chunk);
         loadEscapes(number);
-        var reader = new ObjectReader(object, RangeKind.INDEX, List.of(), () -> { throw new NotIndexedException(); });
-        var input = new ForwardingInput(object, (frame, into) -> {
-            // A cached column is not searched here, because the task would search it again.
-            if (frame.bytes() > ChunkLayout.INDEXED_VALUES_BYTES_MAX && !frame.equals(index.directory(number))) throw new NotIndexedException();
-            reader.readFrame(frame, into);
-        });
+        var reader =
+                new ObjectReader(
+                        object,
+                        RangeKind.INDEX,
+                        List.of(),
+                        () -> {
+                            throw new NotIndexedException();
+                        });
+        var input =
+                new ForwardingInput(
+                        object,
+                        (frame, into) -> {
+                            // A cached column is not searched here, because the task would search
+                            // it again.
+                            if (frame.bytes() > ChunkLayout.INDEXED_VALUES_BYTES_MAX
+                                    && !frame.equals(index.directory(number)))
+                                throw new NotIndexedException();
+                            reader.readFrame(frame, into);
+                        });
         try {
             return test.test(index.chunk(number, input));
         } catch (NotIndexedException undecided) {
@@ -118,32 +164,47 @@ private Pending<Boolean> prefetchFilters(IntStream chunks) {
     }
 
     private void loadEscapes(int chunk) {
-        if (index.escapes(chunk).toBits() == 0) KnownEscapes.load(object, chunk, index.escapes(chunk));
+        if (index.escapes(chunk).toBits() == 0)
+            KnownEscapes.load(object, chunk, index.escapes(chunk));
     }
 
     @Override
-    public boolean hasMissedReadAhead() { return missedReadAhead; }
+    public boolean hasMissedReadAhead() {
+        return missedReadAhead;
+    }
 
     @Override
     public SegmentInput open(int chunk) {
         loadEscapes(chunk);
-        var reader = new ObjectReader(object, RangeKind.DATA, List.of(index.range(chunk)), () -> missedReadAhead = true);
+        var reader =
+                new ObjectReader(
+                        object,
+                        RangeKind.DATA,
+                        List.of(index.range(chunk)),
+                        () -> missedReadAhead = true);
         return new ForwardingInput(object, reader::readFrame);
     }
 
     @Override
     public SegmentInput openIndex() {
-        return new ForwardingInput(object, new ObjectReader(object, segment.indexKind(), List.of(), () -> {})::readFrame);
+        return new ForwardingInput(
+                object,
+                new ObjectReader(object, segment.indexKind(), List.of(), () -> {})::readFrame);
     }
 
     @Override
     public void onEscapesFound(int chunk) {
-        if (object.cached.isIndexed(index.directory(chunk))) KnownEscapes.save(object, chunk, index.escapes(chunk));
+        if (object.cached.isIndexed(index.directory(chunk)))
+            KnownEscapes.save(object, chunk, index.escapes(chunk));
     }
 
     @Override
-    public SegmentKey key() { return segment.key; }
+    public SegmentKey key() {
+        return segment.key;
+    }
 
     @Override
-    public RuntimeException onCorruption(CorruptSegmentException corruption) { return object.lost(corruption); }
+    public RuntimeException onCorruption(CorruptSegmentException corruption) {
+        return object.lost(corruption);
+    }
 }

@@ -1,16 +1,14 @@
 package io.lynse.streams.segment;
 
-import java.util.Set;
 import io.lynse.model.Checksums;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The positions of the parts of a chunk, for a reader that fetches ranges.
@@ -37,9 +35,7 @@ public record ChunkLayout(List<ChunkPart> parts) {
      * @param column null for a word filter
      * @param indexed whether a lookup fetches the part with the filters
      */
-    public record ChunkPart(ByteRange range, @Nullable ColumnName column, boolean indexed) {
-        
-    }
+    public record ChunkPart(ByteRange range, @Nullable ColumnName column, boolean indexed) {}
 
     static ChunkLayout of(ChunkDirectory directory) {
         var parts = new ArrayList<ChunkPart>();
@@ -69,26 +65,29 @@ public record ChunkLayout(List<ChunkPart> parts) {
         addFilter(name, column.bloomOffset(), column.bloomPages(), parts);
     }
 
-    private static void addFilter(@Nullable ColumnName column, long offset, int pages, List<ChunkPart> parts) {
+    private static void addFilter(
+            @Nullable ColumnName column, long offset, int pages, List<ChunkPart> parts) {
         if (pages == 0) return;
         var range = new ByteRange(offset, pages * ChunkDirectory.BLOOM_PAGE_BYTES);
         parts.add(new ChunkPart(range, column, true));
     }
 
     /** Returns the parts with which a lookup rules out the chunk, apart from the directory. */
-public List<ByteRange> indexedRanges() {
-    return parts.stream().filter(ChunkPart::indexed).map(ChunkPart::range).toList();
-}
-
-/** Returns the times, and the frames and Bloom filters of some fields. */
-public List<ByteRange> rangesOf(Set<String> fields) {
-    var ranges = new ArrayList<ByteRange>();
-    for (ChunkPart part : parts) {
-        ColumnName column = part.column;
-        if (column != null && (column.isField ? fields.contains(column.name) : column.equals(TIMES))) ranges.add(part.range);
+    public List<ByteRange> indexedRanges() {
+        return parts.stream().filter(ChunkPart::indexed).map(ChunkPart::range).toList();
     }
-    return ranges;
-}
+
+    /** Returns the times, and the frames and Bloom filters of some fields. */
+    public List<ByteRange> rangesOf(Set<String> fields) {
+        var ranges = new ArrayList<ByteRange>();
+        for (ChunkPart part : parts) {
+            ColumnName column = part.column;
+            if (column != null
+                    && (column.isField ? fields.contains(column.name) : column.equals(TIMES)))
+                ranges.add(part.range);
+        }
+        return ranges;
+    }
 
     /** Returns whether the bytes are an intact frame, or an intact page of a filter. */
     public static boolean endsWithChecksum(byte[] bytes, int start, int length) {

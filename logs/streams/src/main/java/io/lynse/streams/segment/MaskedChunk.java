@@ -1,7 +1,5 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.source.RemoteChunks;
-import org.jspecify.annotations.Nullable;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
@@ -9,7 +7,10 @@ import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.ChunkCache;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.SegmentKey;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,24 +29,31 @@ public record MaskedChunk(EventChunk stored, List<DeletedEvents> deleted, int si
      */
     public static List<EventChunk> mask(List<EventChunk> chunks, List<DeletedEvents> deleted) {
         if (deleted.isEmpty() || chunks.isEmpty()) return chunks;
-RemoteChunks remote = chunks.getFirst().remote();
-if (remote == null) return maskEach(chunks, deleted);
-List<EventChunk> uncounted = chunks.stream().filter(chunk -> needsSequences(chunk, deleted)).toList();
-try (var _ = remote.prefetch(uncounted, new RemoteChunks.Part.Whole())) {
-    return maskEach(chunks, deleted);
-}
-}
+        RemoteChunks remote = chunks.getFirst().remote();
+        if (remote == null) return maskEach(chunks, deleted);
+        List<EventChunk> uncounted =
+                chunks.stream().filter(chunk -> needsSequences(chunk, deleted)).toList();
+        try (var _ = remote.prefetch(uncounted, new RemoteChunks.Part.Whole())) {
+            return maskEach(chunks, deleted);
+        }
+    }
 
-/** Returns whether counting the chunk's deleted events will probably read it. */
-private static boolean needsSequences(EventChunk chunk, List<DeletedEvents> deleted) {
-    long span = chunk.lastSequence() - chunk.firstSequence() + 1;
-    long inRange = DeletedEvents.count(deleted, chunk.firstSequence(), chunk.lastSequence());
-    SegmentKey segment = chunk.segmentKey();
-    return inRange > 0 && inRange < span && chunk.size() < span && segment != null
-        && ChunkCache.find(DeletedCount.class, new CountKey(segment, chunk.firstSequence(), inRange)) == null;
-}
+    /** Returns whether counting the chunk's deleted events will probably read it. */
+    private static boolean needsSequences(EventChunk chunk, List<DeletedEvents> deleted) {
+        long span = chunk.lastSequence() - chunk.firstSequence() + 1;
+        long inRange = DeletedEvents.count(deleted, chunk.firstSequence(), chunk.lastSequence());
+        SegmentKey segment = chunk.segmentKey();
+        return inRange > 0
+                && inRange < span
+                && chunk.size() < span
+                && segment != null
+                && ChunkCache.find(
+                                DeletedCount.class,
+                                new CountKey(segment, chunk.firstSequence(), inRange))
+                        == null;
+    }
 
-private static List<EventChunk> maskEach(List<EventChunk> chunks, List<DeletedEvents> deleted) {
+    private static List<EventChunk> maskEach(List<EventChunk> chunks, List<DeletedEvents> deleted) {
         var masked = new ArrayList<EventChunk>();
         for (EventChunk chunk : chunks) {
             long count = countDeleted(chunk, deleted);
@@ -107,9 +115,12 @@ private static List<EventChunk> maskEach(List<EventChunk> chunks, List<DeletedEv
         return stored.lastSequence();
     }
 
-    @Override public @Nullable RemoteChunks remote() { return stored.remote(); }
+    @Override
+    public @Nullable RemoteChunks remote() {
+        return stored.remote();
+    }
 
-@Override
+    @Override
     public ChunkReader open() {
         var runs = new Runs();
         ChunkEvents.forEach(this, runs);

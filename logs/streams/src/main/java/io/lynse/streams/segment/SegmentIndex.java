@@ -28,7 +28,7 @@ public final class SegmentIndex {
         SegmentInput open(int chunk);
 
         /** Returns an input for one thread that reads the label table or a directory. */
-SegmentInput openIndex();
+        SegmentInput openIndex();
 
         /** Reports that a reader has added to the chunk's {@link SegmentIndex#escapes}. */
         void onEscapesFound(int chunk);

@@ -1,21 +1,26 @@
 package io.lynse.streams.remote;
 
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class CacheSpaceTest {
     private static final int FILE_BYTES = 100;
 
     @TempDir Path directory;
     private long nowNanos;
-    private final CacheSpace space = new CacheSpace(8 * FILE_BYTES, () -> Long.MAX_VALUE, () -> nowNanos);
+    private final CacheSpace space =
+            new CacheSpace(8 * FILE_BYTES, () -> Long.MAX_VALUE, () -> nowNanos);
     private final Set<CacheFile> evicted = new HashSet<>();
 
-    private CacheFile newFile() { return new CacheFile(space, directory.resolve("unwritten"), 0, 0, evicted::add); }
+    private CacheFile newFile() {
+        return new CacheFile(space, directory.resolve("unwritten"), 0, 0, evicted::add);
+    }
 
     private CacheFile readByTwoQueries() {
         CacheFile file = newFile();

@@ -1,33 +1,44 @@
 package io.lynse.streams.remote;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import io.lynse.memory.MemoryPlan;
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import io.lynse.memory.MemoryUse;
 import io.lynse.streams.segment.ByteRange;
-import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 
 class FetchQueueTest {
     private static final int RANGE_BYTES = 100;
 
-    private final MemoryAccount memory = new MemoryPool(new MemoryPlan(1L << 30, 4L << 30)).open(MemoryUse.REMOTE_READ_AHEAD, 4 * RANGE_BYTES);
+    private final MemoryAccount memory =
+            new MemoryPool(new MemoryPlan(1L << 30, 4L << 30))
+                    .open(MemoryUse.REMOTE_READ_AHEAD, 4 * RANGE_BYTES);
     private final BlockingQueue<Runnable> running = new LinkedBlockingQueue<>();
     private final FetchQueue queue = new FetchQueue(running::add, 1, memory);
     private final List<Integer> sent = new ArrayList<>();
 
     private FetchQueue.Fetch add(int query, int number, RangeKind kind) {
         var range = new ByteRange((long) RANGE_BYTES * number, RANGE_BYTES);
-        return queue.add("object", new FetchQueue.Request(range, kind, query, () -> {
-            sent.add(number);
-            return new RangeBuffer(range, new byte[RANGE_BYTES]);
-        }));
+        return queue.add(
+                "object",
+                new FetchQueue.Request(
+                        range,
+                        kind,
+                        query,
+                        () -> {
+                            sent.add(number);
+                            return new RangeBuffer(range, new byte[RANGE_BYTES]);
+                        }));
     }
 
     private List<FetchQueue.Fetch> startScan() {
@@ -69,7 +80,9 @@ class FetchQueueTest {
         FetchQueue.Fetch last = startScan().getLast();
         respond();
 
-        var read = CompletableFuture.supplyAsync(() -> queue.await(last) != null, Thread::startVirtualThread);
+        var read =
+                CompletableFuture.supplyAsync(
+                        () -> queue.await(last) != null, Thread::startVirtualThread);
         running.take().run();
 
         assertThat(read.join()).isTrue();

@@ -100,7 +100,9 @@ class RemoteRangesIT {
                     .containsExactly(line(7));
             assertThat(logQl(node, "{index=\"app\"}", 30_000, 30_002))
                     .containsExactlyInAnyOrder(line(30_000), line(30_001));
-            assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total")).as("three of five chunks").isLessThan(node.metric("lynse_stream_stored_bytes") * 2 / 3);
+            assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total"))
+                    .as("three of five chunks")
+                    .isLessThan(node.metric("lynse_stream_stored_bytes") * 2 / 3);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, EVENTS));
         }
     }

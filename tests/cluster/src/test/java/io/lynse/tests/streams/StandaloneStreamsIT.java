@@ -278,7 +278,9 @@ class StandaloneStreamsIT {
 
             assertThat(new NumberedEvents(node.api(), "idle").query("fields _raw").text())
                     .contains("old");
-            assertThat(node.metric("lynse_segment_cache_misses_total")).as("the index and the chunk").isEqualTo(2);
+            assertThat(node.metric("lynse_segment_cache_misses_total"))
+                    .as("the index and the chunk")
+                    .isEqualTo(2);
         }
     }
 }
