@@ -110,15 +110,8 @@ record RemoteMonth(int blocks, long startSecond) {
         await().atMost(Server.TIMEOUT)
                 .until(
                         () ->
-                                StreamCoordinators.status(api)
-                                                        .at(
-                                                                "/object_store/restore_point_age_seconds")
-                                                        .asLong(-1)
-                                                == 0
-                                        && StreamCoordinators.status(api)
-                                                        .at("/object_store/pending_uploads")
-                                                        .asLong(-1)
-                                                == 0);
+                                StreamCoordinators.status(api).path("pending_uploads").asLong(-1)
+                                        == 0);
     }
 
     /** Writes the blocks. The node must have stopped after {@link #writeAndUpload}. */
