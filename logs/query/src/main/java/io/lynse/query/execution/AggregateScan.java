@@ -28,6 +28,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -117,16 +118,27 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
         return tables().stream().anyMatch(table -> trySkipOutsidePage(node.extent(), part, table));
     }
 
+    @Override
+    public boolean needs(List<EventChunk> chunks) {
+        if (page == null) return true;
+        var isOutside = new AtomicBoolean();
+        total().update(table -> isOutside.set(isOutsidePage(Extent.of(chunks.getFirst()), table)));
+        return !isOutside.get();
+    }
+
     private boolean trySkipOutsidePage(Extent extent, Part part, ChunkAggregator aggregator) {
-        if (page == null
-                || !aggregator.excludesTimes(
-                        Math.max(extent.minTimeNanos(), range.minTimeNanos()),
-                        Math.min(extent.maxTimeNanos(), range.maxTimeNanos()))) return false;
-        // The first page counts the scanned events for the whole query.
-        if (!page.after().isEmpty()) return true;
-        if (!range.contains(extent)) return false;
-        part.addScanned(extent.events());
+        if (page == null || !isOutsidePage(extent, aggregator)) return false;
+        if (page.after().isEmpty()) part.addScanned(extent.events());
         return true;
+    }
+
+    private boolean isOutsidePage(Extent extent, ChunkAggregator aggregator) {
+        // The first page counts the scanned events for the whole query.
+        return page != null
+                && (!page.after().isEmpty() || range.contains(extent))
+                && aggregator.excludesTimes(
+                        Math.max(extent.minTimeNanos(), range.minTimeNanos()),
+                        Math.min(extent.maxTimeNanos(), range.maxTimeNanos()));
     }
 
     @Override

@@ -80,6 +80,11 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
         return List.copyOf(total.idleTables);
     }
 
+    /** Returns the part of the whole request. */
+    final Part total() {
+        return total;
+    }
+
     final long scanned() {
         return total.scanned.get();
     }
