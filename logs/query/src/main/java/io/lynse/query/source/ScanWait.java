@@ -28,6 +28,11 @@ public final class ScanWait {
 
     /** Returns the result of I/O that runs on another thread, or throws its failure. */
     public static <T> T await(Future<T> io) {
+        return awaitChecking(io, () -> {});
+    }
+
+    /** Is like {@link #await(Future)}, and also ends if the periodic check throws. */
+    public static <T> T awaitChecking(Future<T> io, Runnable check) {
         if (!io.isDone()) QueryWork.releaseCore();
         try {
             while (true) {
@@ -35,6 +40,7 @@ public final class ScanWait {
                     return io.get(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException pending) {
                     QueryWork.checkRunning();
+                    check.run();
                 }
             }
         } catch (ExecutionException failed) {

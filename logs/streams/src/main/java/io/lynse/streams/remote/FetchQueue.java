@@ -106,7 +106,7 @@ final class FetchQueue {
     /** A failure stays listed until one reader has received it, so that its retry has a backoff. */
     private RangeBuffer await(Fetch fetch, Future<RangeBuffer> response) {
         try {
-            return ScanWait.await(response);
+            return ScanWait.awaitChecking(response, Requester::checkNeeded);
         } finally {
             if (response.state() == Future.State.FAILED) drop(fetch);
         }

@@ -4,6 +4,7 @@ import io.lynse.model.request.QueryControl;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.budget.QueryWork;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -11,9 +12,10 @@ import java.util.function.Supplier;
  *
  * @param control counts the requests and their bytes
  * @param id distinguishes queries for the cache's eviction policy, which tolerates collisions
+ * @param isAbandoned whether the query no longer needs the result of a {@link #call}
  */
-record Requester(QueryControl control, int id) {
-    private static final Requester NONE = new Requester(QueryControl.NONE, 0);
+record Requester(QueryControl control, int id, BooleanSupplier isAbandoned) {
+    private static final Requester NONE = new Requester(QueryControl.NONE, 0, () -> false);
     private static final ScopedValue<Requester> INHERITED = ScopedValue.newInstance();
 
     static Requester current() {
@@ -22,11 +24,17 @@ record Requester(QueryControl control, int id) {
         QueryControl control = budget.deadline().control();
         return new Requester(
                 control,
-                System.identityHashCode(control.equals(QueryControl.NONE) ? budget : control));
+                System.identityHashCode(control.equals(QueryControl.NONE) ? budget : control),
+                NONE.isAbandoned);
     }
 
     /** Runs a read for this query on a thread that is not a query thread. */
-    <T> T call(Supplier<T> read) {
-        return ScopedValue.where(INHERITED, this).call(read::get);
+    <T> T call(Supplier<T> read, BooleanSupplier abandoned) {
+        return ScopedValue.where(INHERITED, new Requester(control, id, abandoned)).call(read::get);
+    }
+
+    /** Throws if the current thread reads for a query that has ended. */
+    static void checkNeeded() {
+        if (current().isAbandoned.getAsBoolean()) throw QueryBudget.cancelled();
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -155,16 +156,18 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
      * The wait repeats them after a transient failure.
      */
     public <T> Pending<T> startRead(Supplier<T> io) {
-        Future<T> first = start(io);
-        return () -> ScanWait.await(first, () -> start(io));
+        var closed = new AtomicBoolean();
+        Future<T> first = start(io, closed);
+        return Pending.of(
+                () -> ScanWait.await(first, () -> start(io, closed)), () -> closed.set(true));
     }
 
-    private <T> CompletableFuture<T> start(Supplier<T> io) {
+    private <T> CompletableFuture<T> start(Supplier<T> io, AtomicBoolean closed) {
         Requester requester = Requester.current();
         try {
-            return CompletableFuture.supplyAsync(() -> requester.call(io), threads);
-        } catch (RejectedExecutionException closed) {
-            return CompletableFuture.failedFuture(unavailable("the node is stopping", closed));
+            return CompletableFuture.supplyAsync(() -> requester.call(io, closed::get), threads);
+        } catch (RejectedExecutionException stopped) {
+            return CompletableFuture.failedFuture(unavailable("the node is stopping", stopped));
         }
     }
 

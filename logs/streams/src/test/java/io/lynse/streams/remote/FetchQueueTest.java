@@ -1,11 +1,14 @@
 package io.lynse.streams.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.source.Pending;
 import io.lynse.streams.segment.ByteRange;
 
 import org.junit.jupiter.api.Test;
@@ -87,5 +90,17 @@ class FetchQueueTest {
 
         assertThat(read.join()).isTrue();
         assertThat(memory.usedBytes()).isEqualTo(3 * RANGE_BYTES);
+    }
+
+    @Test
+    void aReadOnAnotherThreadStopsWaitingWhenItIsClosed() {
+        FetchQueue.Fetch stalled = add(1, 0, RangeKind.DATA);
+        try (var cache = SegmentCache.withoutStore()) {
+            Pending<Boolean> read = cache.startRead(() -> queue.await(stalled) != null);
+
+            read.close();
+
+            assertThatThrownBy(read::await).isInstanceOf(QueryException.class);
+        }
     }
 }
