@@ -103,7 +103,8 @@ class LostBlocksIT {
     void allMissingAndCorruptBlocksAreNamed() throws IOException {
         for (Path object : objects.subList(0, 3)) Files.delete(object);
         byte[] bytes = Files.readAllBytes(objects.get(3));
-        bytes[bytes.length / 2] ^= 1;
+        // A query verifies only the frames that it reads. The chunk index stays intact.
+        for (int at = 0; at < bytes.length / 2; at++) bytes[at] ^= 1;
         Files.write(objects.get(3), bytes);
 
         assertThat(skipped(runPartial(SCAN))).isEqualTo(objects.subList(0, 4));

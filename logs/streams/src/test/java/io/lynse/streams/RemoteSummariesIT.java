@@ -79,7 +79,7 @@ class RemoteSummariesIT {
                             .reset(
                                     Long.toHexString(random.nextLong())
                                             + Long.toHexString(random.nextLong()))
-                            .setTime(n);
+                            .setTime(n + random.nextInt(4));
             if (!sources.apply(n).isEmpty())
                 event.set(LogEvent.SOURCE, FieldType.STRING, sources.apply(n));
             if (n % 7 == 0) event.set("size", n % 2 == 0 ? FieldType.LONG : FieldType.STRING, "1");

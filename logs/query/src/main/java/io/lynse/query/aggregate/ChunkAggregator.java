@@ -107,15 +107,14 @@ public final class ChunkAggregator {
                 && !(aggregation.isTimechart() && selection.mayChange(LogEvent.TIME));
     }
 
-    /**
-     * Returns the few fields that the query reads besides the times, or null if it can read more.
-     */
+    /** Returns the few fields that the query is expected to read, or null if it can read more. */
     public @Nullable Set<String> columns() {
-        if (needsOnlyChunkSize) return Set.of();
+        if (needsOnlyChunkSize) return Set.of(LogEvent.TIME);
         if (listsSources()) return Set.of(LogEvent.SOURCE);
         Set<String> fields = selection.reads();
         if (fields == null || aggregation.hasWildcards()) return null;
         fields.addAll(aggregation.reads());
+        if (aggregation.needsTime() || aggregation.isTimechart()) fields.add(LogEvent.TIME);
 
         if (fields.contains(LogEvent.RAW)) return null;
         return fields.stream()

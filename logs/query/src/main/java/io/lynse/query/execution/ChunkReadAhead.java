@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.Pending;
 import io.lynse.query.source.RemoteChunks;
@@ -7,6 +8,7 @@ import io.lynse.query.source.RemoteChunks;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,15 @@ final class ChunkReadAhead {
         }
     }
 
+    /** Tries the times first, which a query needs at the ends of its range. */
+    private static RemoteChunks.Part widen(RemoteChunks.Part part) {
+        if (!(part instanceof RemoteChunks.Part.Columns(Set<String> fields))
+                || fields.contains(LogEvent.TIME)) return new RemoteChunks.Part.Whole();
+        var wider = new HashSet<>(fields);
+        wider.add(LogEvent.TIME);
+        return new RemoteChunks.Part.Columns(wider);
+    }
+
     private Map<RemoteChunks, List<EventChunk>> bySegment(List<? extends ScanTask<?>> tasks) {
         var chunks = new LinkedHashMap<RemoteChunks, List<EventChunk>>();
         for (ScanTask<?> task : tasks) {
@@ -85,7 +96,8 @@ final class ChunkReadAhead {
     /**
      * @param end the index after the batch's last task
      */
-    private record Batch(int end, AtomicInteger unfinished, List<Pending<?>> reads) {}
+    private record Batch(
+            int end, RemoteChunks.Part part, AtomicInteger unfinished, List<Pending<?>> reads) {}
 
     /** The unfinished batches of a list of tasks. Thread-safe. */
     private final class Window implements AutoCloseable {
@@ -118,7 +130,7 @@ final class ChunkReadAhead {
                 for (EventChunk chunk : next) bytes += remote.storedBytes(chunk);
             }
             if (chunks > 0) batchChunks = Math.min(GROWTH * batchChunks, BATCH_CHUNKS_MAX);
-            var batch = new Batch(end, new AtomicInteger(end - start), new ArrayList<>());
+            var batch = new Batch(end, part, new AtomicInteger(end - start), new ArrayList<>());
             batches.add(batch);
             bySegment(tasks.subList(start, end))
                     .forEach((remote, wanted) -> batch.reads.add(remote.prefetch(wanted, part)));
@@ -127,7 +139,10 @@ final class ChunkReadAhead {
         synchronized void onDone(Batch batch, ScanTask<?> task) {
             RemoteChunks remote = task.chunks().getFirst().remote();
             // An incomplete list of columns would otherwise cost a round trip for each chunk.
-            if (remote != null && remote.hasMissedReadAhead()) part = new RemoteChunks.Part.Whole();
+            if (remote != null
+                    && batch.part.equals(part)
+                    && task.chunks().stream().anyMatch(remote::hasMissedReadAhead))
+                part = widen(part);
             if (batch.unfinished.decrementAndGet() > 0) return;
             batches.remove(batch);
             batch.reads.forEach(Pending::close);

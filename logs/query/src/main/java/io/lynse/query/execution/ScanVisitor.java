@@ -49,7 +49,7 @@ interface ScanVisitor<W> {
         return false;
     }
 
-    /** Returns the fields that tasks are expected to read besides the times, or null for all. */
+    /** Returns the fields that tasks are expected to read, or null for all. */
     default @Nullable Set<String> columns() {
         return null;
     }

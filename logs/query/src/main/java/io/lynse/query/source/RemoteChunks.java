@@ -23,7 +23,10 @@ public interface RemoteChunks {
          */
         record Filters(boolean onlyIfKept) implements Part {}
 
-        /** The times and some fields, or the whole chunk if its directory is not available. */
+        /**
+         * Some fields, which can include {@code _time}, or the whole chunk if its directory is not
+         * available.
+         */
         record Columns(Set<String> fields) implements Part {}
 
         record Whole() implements Part {}
@@ -44,5 +47,5 @@ public interface RemoteChunks {
     boolean testIndex(EventChunk chunk, Predicate<EventChunk> test);
 
     /** Returns whether a reader has needed bytes that were neither cached nor prefetched. */
-    boolean hasMissedReadAhead();
+    boolean hasMissedReadAhead(EventChunk chunk);
 }

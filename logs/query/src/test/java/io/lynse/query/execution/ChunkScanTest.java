@@ -91,7 +91,7 @@ class ChunkScanTest {
         }
 
         @Override
-        public boolean hasMissedReadAhead() {
+        public boolean hasMissedReadAhead(EventChunk chunk) {
             return false;
         }
     }

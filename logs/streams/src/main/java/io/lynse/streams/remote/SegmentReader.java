@@ -1,5 +1,6 @@
 package io.lynse.streams.remote;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.Pending;
 import io.lynse.query.source.SegmentKey;
@@ -14,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Maps one request's reads of a remote segment to ranges of its object. Thread-safe. */
 final class SegmentReader implements SegmentIndex.ChunkSource {
     // A smaller chunk costs less than the additional requests for its parts.
-    private static final int FILTERED_CHUNK_BYTES_MIN = 32 << 10;
-    private static final int SPLIT_CHUNK_BYTES_MIN = 128 << 10;
+    private static final int SPLIT_CHUNK_BYTES_MIN = 32 << 10;
 
     /** Ends a test of the index. It is frequent, and therefore has no stack trace. */
     private static final class NotIndexedException extends RuntimeException {
@@ -35,7 +36,8 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     private final RemoteSegment segment;
     private final RemoteObject object;
     private final SegmentIndex index;
-    private volatile boolean missedReadAhead;
+    private volatile boolean readsColumns;
+    private final Set<Integer> missedChunks = ConcurrentHashMap.newKeySet();
 
     SegmentReader(RemoteSegment segment, SegmentIndex index) {
         this.segment = segment;
@@ -45,6 +47,7 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
 
     @Override
     public Pending<Boolean> prefetch(List<EventChunk> chunks, Part part) {
+        readsColumns = part instanceof Part.Columns;
         IntStream numbers = chunks.stream().mapToInt(SegmentIndex::numberOf);
         return switch (part) {
             case Part.LabelTable _ ->
@@ -70,10 +73,9 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     }
 
     private boolean isWorthSplitting(int chunk, Part part) {
-        int bytes = index.range(chunk).bytes();
-        if (!(part instanceof Part.Filters(boolean onlyIfKept)))
-            return bytes >= SPLIT_CHUNK_BYTES_MIN;
-        return bytes >= FILTERED_CHUNK_BYTES_MIN && (!onlyIfKept || segment.hasRoomForFilters());
+        boolean needsRoom = part instanceof Part.Filters(boolean onlyIfKept) && onlyIfKept;
+        return index.range(chunk).bytes() >= SPLIT_CHUNK_BYTES_MIN
+                && (!needsRoom || segment.hasRoomForFilters());
     }
 
     /** Decodes the directories to the heap, because the disk cache may have no room for them. */
@@ -169,19 +171,19 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     }
 
     @Override
-    public boolean hasMissedReadAhead() {
-        return missedReadAhead;
+    public boolean hasMissedReadAhead(EventChunk chunk) {
+        return missedChunks.contains(SegmentIndex.numberOf(chunk));
     }
 
     @Override
     public SegmentInput open(int chunk) {
         loadEscapes(chunk);
-        var reader =
-                new ObjectReader(
-                        object,
-                        RangeKind.DATA,
-                        List.of(index.range(chunk)),
-                        () -> missedReadAhead = true);
+        // The times alone do not suggest that the reader needs the rest of the chunk.
+        ChunkLayout layout = readsColumns ? findLayout(chunk) : null;
+        var units = new ArrayList<ByteRange>();
+        if (layout != null) units.addAll(layout.rangesOf(Set.of(LogEvent.TIME)));
+        units.add(index.range(chunk));
+        var reader = new ObjectReader(object, RangeKind.DATA, units, () -> missedChunks.add(chunk));
         return new ForwardingInput(object, reader::readFrame);
     }
 

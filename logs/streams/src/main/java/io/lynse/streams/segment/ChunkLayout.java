@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteCursor;
@@ -77,13 +78,15 @@ public record ChunkLayout(List<ChunkPart> parts) {
         return parts.stream().filter(ChunkPart::indexed).map(ChunkPart::range).toList();
     }
 
-    /** Returns the times, and the frames and Bloom filters of some fields. */
+    /** Returns the frames and Bloom filters of some fields, which can include {@code _time}. */
     public List<ByteRange> rangesOf(Set<String> fields) {
         var ranges = new ArrayList<ByteRange>();
         for (ChunkPart part : parts) {
             ColumnName column = part.column;
             if (column != null
-                    && (column.isField ? fields.contains(column.name) : column.equals(TIMES)))
+                    && (column.isField
+                            ? fields.contains(column.name)
+                            : column.equals(TIMES) && fields.contains(LogEvent.TIME)))
                 ranges.add(part.range);
         }
         return ranges;
