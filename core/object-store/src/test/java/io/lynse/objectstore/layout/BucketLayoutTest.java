@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
@@ -91,5 +92,17 @@ class BucketLayoutTest {
             })
     void doesNotParseForeignKeys(String key) {
         assertThat(BucketLayout.parse(key)).isEmpty();
+    }
+
+    @Test
+    void aSummaryBelongsToTheSameRewriteAsItsSegments() {
+        String segment =
+                BucketLayout.rewrittenSegment(
+                        "c", new ShardGroupId("sg0"), new Epoch(2), 5, 7, new Lsn(9));
+        String summary = BucketLayout.blockSummary(segment);
+
+        assertThat(BucketLayout.parse(summary)).isPresent().isEqualTo(BucketLayout.parse(segment));
+        assertThat(BucketLayout.isBlockSummary(summary)).isTrue();
+        assertThat(BucketLayout.isBlockSummary(segment)).isFalse();
     }
 }

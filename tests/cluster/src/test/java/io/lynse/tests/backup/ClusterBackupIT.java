@@ -152,6 +152,13 @@ class ClusterBackupIT {
         var other = new DirectoryObjectStore(directory.resolve("other"));
         assertThatThrownBy(() -> new CopyImport(other, directory).run("copies", copies, _ -> {}))
                 .hasMessageContaining("/blocks/");
+        String summary =
+                backup.manifests().getFirst().blocks().getFirst().segments().getLast().key();
+        assertThat(summary).endsWith(".sum");
+        source.delete(summary);
+        BackupReport withoutSummary = new BackupVerifier(source).verify("nightly", _ -> {});
+        assertThat(withoutSummary.error()).isNull();
+        assertThat(withoutSummary.lines()).anyMatch(line -> line.contains(summary));
         new CopyImport(source, directory).run("copies", copies, _ -> {});
         String block =
                 backup.manifests().getFirst().blocks().stream()

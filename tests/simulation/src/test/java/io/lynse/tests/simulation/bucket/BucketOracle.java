@@ -161,7 +161,7 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     private void checkLosses(StoredManifest manifest) {
         Set<String> lost = keys(manifest);
-        lost.removeIf(simulation.bucket::contains);
+        lost.removeIf(key -> simulation.bucket.contains(key) || key.endsWith(".sum"));
         List<String> listed =
                 LostObjects.find(simulation.store, manifest).stream()
                         .map(LostObjects.LostObject::key)
@@ -221,10 +221,10 @@ final class BucketOracle implements SimBucket.BucketListener {
                 }
             }
             for (ManifestBlock block : manifest.blocks()) {
-                if (block.segments().stream().anyMatch(each -> isExcused(each.key()))) {
+                if (block.eventSegments().stream().anyMatch(each -> isExcused(each.key()))) {
                     lostBlocks.add(block.firstSequence());
                 } else {
-                    block.segments().forEach(each -> events.addAll(read(each.key())));
+                    block.eventSegments().forEach(each -> events.addAll(read(each.key())));
                 }
             }
             for (ReferencedObject object : manifest.objects()) {

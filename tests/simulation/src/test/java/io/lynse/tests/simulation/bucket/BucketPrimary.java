@@ -153,9 +153,18 @@ final class BucketPrimary {
         later(this::uploadBlock);
     }
 
-    /** Uploads a block as two segments, and then appends the entry that records them. */
+    /**
+     * Uploads a block as two segments and a summary, and then appends the entry that records them.
+     */
     private void uploadNextSegment(SimBlock block, List<ManifestSegment> segments) {
         if (segments.size() == 2) {
+            // Each attempt has a new summary id.
+            long id = simulation.nextId();
+            uploadBlockObject(
+                    block, segments, BucketLayout.blockSummary(segmentKey(block, id)), List.of(id));
+            return;
+        }
+        if (segments.size() == 3) {
             uploadedBlocks.add(block.identity());
             if (simulation.bug.deletesBeforeCommit()) group.deleteLocalFiles(member, block);
             group.append(
@@ -170,11 +179,19 @@ final class BucketPrimary {
                 segments.isEmpty()
                         ? block.events().subList(0, split)
                         : block.events().subList(split, block.events().size());
-        byte[] bytes = GroupContents.encode(events);
+
         long segmentId = events.getLast() * 4 + member * 2L + segments.size();
-        String key =
-                BucketLayout.blockSegment(
-                        group.cluster, group.id, epoch(), block.firstSequence(), segmentId);
+        uploadBlockObject(block, segments, segmentKey(block, segmentId), events);
+    }
+
+    private String segmentKey(SimBlock block, long id) {
+        return BucketLayout.blockSegment(
+                group.cluster, group.id, epoch(), block.firstSequence(), id);
+    }
+
+    private void uploadBlockObject(
+            SimBlock block, List<ManifestSegment> segments, String key, List<Long> content) {
+        byte[] bytes = GroupContents.encode(content);
         put(
                 key,
                 bytes,
