@@ -6,8 +6,8 @@ Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip,
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
-multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip or
-many-collections.zip. The default is all of them.
+multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip,
+many-collections.zip or block-summaries.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -1059,7 +1059,7 @@ def make_object_store(servers: Servers, archive: Path) -> None:
         wait_until(f"{count} uploads are pending", lambda: metric(NODE_PORT, "lynse_pending_uploads") == count)
 
     def block_objects() -> int:
-        return sum(path.is_file() for path in servers.folder.glob("store/**/blocks/**/*"))
+        return sum(path.is_file() for path in servers.folder.glob("store/**/blocks/*.seg"))
 
     def upload_checkpoint() -> None:
         workload.collection.call("/checkpoint")
@@ -1732,6 +1732,43 @@ def make_many_collections(servers: Servers, archive: Path) -> None:
     write_archive(folder, archive, {"host": HOST, "port": port, "exchanges": exchanges, "modified_nanos": times})
 
 
+def make_block_summaries(servers: Servers, archive: Path) -> None:
+    """Two remote blocks of Loki entries with ids. Only the log has the entry that records the second one."""
+    start, per_block = 1_800_000_000, 1_200
+
+    def trace(n: int) -> str:
+        return hashlib.sha256(str(n).encode()).hexdigest()[:32]
+
+    def push_block(block: int) -> None:
+        send(NODE_PORT, "/loki/api/v1/push", {"streams": [
+            {"stream": {"index": "app", "service_name": service},
+             "values": [[f"{start + 10 * n}000000000", f"order {n * 7919} has the trace {trace(n)}"]
+                        for n in range(block * per_block + offset, (block + 1) * per_block, 2)]}
+            for offset, service in enumerate(("api", "db"))]})
+        wait_until("the summary is in the store", lambda: len(list(servers.folder.glob("store/**/*.sum"))) > block)
+        wait_until("the block is remote", lambda: metric(NODE_PORT, "lynse_pending_uploads") <= 1)
+
+    def record(query: str, step: int = 60) -> Json:
+        parameters = {"query": query, "start": start - 3600, "end": start + 86_400, "step": step}
+        path = f"/loki/api/v1/query_range?{urllib.parse.urlencode(parameters)}"
+        result = json.loads(send(NODE_PORT, path))["data"]["result"]
+        require(bool(result), f"{path} has no result")
+        return {"path": path, "response": {"result": result}}
+
+    flags = ("--storage-object-store-dir", "store", "--storage-upload-interval", "1h")
+    start_log_node(servers, *flags)
+    push_block(0)
+    servers.stop()
+    start_log_node(servers, *flags)
+    push_block(1)
+    queries = [record(f'{{index="app"}} |= "{trace(n)[n % 17:][:16]}"') for n in range(0, 2 * per_block, 199)]
+    queries += [record(f'sum by (service_name) ({function}({{index="app"}}[{step}s]))', step)
+                for function in ("count_over_time", "bytes_over_time") for step in (600, 3600, 86_400)]
+    servers.kill()
+    require(34 in unflushed_entry_types(servers.folder / "node"), "the last block was flushed; run the script again")
+    write_archive(servers.folder, archive, {"events": 2 * per_block, "exchanges": queries})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1743,7 +1780,8 @@ def main() -> None:
               "loki-pushes.zip": make_loki_pushes, "resharding.zip": make_resharding, "loads.zip": make_loads,
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster,
               "removals.zip": make_removals, "erasures.zip": make_erasures,
-              "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections}
+              "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections,
+              "block-summaries.zip": make_block_summaries}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -48,7 +48,7 @@ record Fixture(Path root, JsonNode expected) {
     static final List<String> STREAM_VERSIONS = List.of("v3");
 
     /** The format versions that have an archive of a node with an object store. */
-    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4", "v15", "v18");
+    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4", "v15", "v18", "v20");
 
     /** The format versions that have a node and a cluster with attached vectors and blobs. */
     static final List<String> ATTACHMENT_VERSIONS = List.of("v5");
@@ -99,6 +99,9 @@ record Fixture(Path root, JsonNode expected) {
 
     /** The format versions that have collection summaries, and compressed manifests and images. */
     static final List<String> MANY_COLLECTION_VERSIONS = List.of("v19");
+
+    /** The format versions that have summaries of remote blocks. */
+    static final List<String> BLOCK_SUMMARY_VERSIONS = List.of("v20");
 
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;

@@ -133,6 +133,17 @@ class ReleasedLogsIT {
         }
     }
 
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#BLOCK_SUMMARY_VERSIONS")
+    void blockSummariesStillFindIdsAndCountLabels(String version) throws IOException {
+        Fixture fixture = unpackInPlace(version, "block-summaries.zip");
+        Files.createFile(tempDir.resolve("node/node.id.takeover"));
+
+        try (Server node = startWithStore("node", Map.of())) {
+            assertSameDataWithRemoteBlocks(fixture, node);
+        }
+    }
+
     private Fixture unpackInPlace(String version, String archive) throws IOException {
         Fixture fixture = Fixture.unpack(version, archive, tempDir);
         // This file records an inode. With it, the node would treat the directory as a copy.
