@@ -264,7 +264,7 @@ class FinalizeUpgradeIT {
                 .anyMatch(StoredManifest::hasPacks);
     }
 
-    /** Pushes an event, and returns whether a backup then has a stream manifest of version 6. */
+    /** Pushes an event, and returns whether a backup then has a stream manifest above version 5. */
     private boolean commitsLogLayout(Api api) throws IOException {
         String name = "logs" + ++logBackups;
         storedOfTwoPushes(api, name);
@@ -278,7 +278,7 @@ class FinalizeUpgradeIT {
                         .toList()) {
             if (!each.file().path().contains("manifest_")) continue;
             try (var version = new DataInputStream(store.get(each.key(), 8, 4))) {
-                if (version.readInt() == 6) return true;
+                if (version.readInt() >= 6) return true;
             }
         }
         return false;
