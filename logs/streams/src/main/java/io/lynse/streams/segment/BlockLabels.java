@@ -14,10 +14,10 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.LabelCounts;
 import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.Resolution;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 import io.lynse.streams.segment.LabelSets.LabelSet;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.lynse.streams.segment;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,12 @@ package io.lynse.streams.segment;
 
 import io.lynse.events.model.FieldType;
 import io.lynse.query.source.FieldSummary;
-import io.lynse.streams.segment.codec.BloomPages;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
-import io.lynse.streams.segment.codec.ValueBounds;
-import io.lynse.streams.segment.codec.ValueList;
+import io.lynse.streams.codec.BloomPages;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
+import io.lynse.streams.codec.ValueBounds;
+import io.lynse.streams.codec.ValueList;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

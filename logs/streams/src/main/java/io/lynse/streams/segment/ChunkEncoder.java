@@ -5,9 +5,9 @@ import io.lynse.events.model.EventRun;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
 
 import org.jspecify.annotations.Nullable;
 

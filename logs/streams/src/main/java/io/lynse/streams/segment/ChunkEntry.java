@@ -1,7 +1,7 @@
 package io.lynse.streams.segment;
 
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
 
 /**
  * One entry of a segment's chunk index. It has no file offset, so it stays valid when a merge

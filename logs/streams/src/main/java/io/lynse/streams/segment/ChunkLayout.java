@@ -2,8 +2,8 @@ package io.lynse.streams.segment;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.Checksums;
+import io.lynse.streams.codec.ByteCursor;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.lynse.streams.segment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.query.source.LineTemplate;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.WordKeys;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.WordKeys;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

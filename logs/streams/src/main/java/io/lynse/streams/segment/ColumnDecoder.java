@@ -6,16 +6,16 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ColumnNumbers;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.DecimalValues;
+import io.lynse.streams.codec.IntegerValues;
+import io.lynse.streams.codec.PackedLongs;
+import io.lynse.streams.codec.ShortDecimals;
+import io.lynse.streams.codec.ValueList;
+import io.lynse.streams.codec.WordKeys;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.WordIndex.WordFilter;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.DecimalValues;
-import io.lynse.streams.segment.codec.IntegerValues;
-import io.lynse.streams.segment.codec.PackedLongs;
-import io.lynse.streams.segment.codec.ShortDecimals;
-import io.lynse.streams.segment.codec.ValueList;
-import io.lynse.streams.segment.codec.WordKeys;
 
 import org.jspecify.annotations.Nullable;
 

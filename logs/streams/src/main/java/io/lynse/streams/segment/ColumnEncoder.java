@@ -4,12 +4,12 @@ import io.lynse.events.model.EventRun;
 import io.lynse.events.model.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.BytesDictionary;
+import io.lynse.streams.codec.PackedLongs;
+import io.lynse.streams.codec.ValueBounds;
+import io.lynse.streams.codec.ValueList;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.BytesDictionary;
-import io.lynse.streams.segment.codec.PackedLongs;
-import io.lynse.streams.segment.codec.ValueBounds;
-import io.lynse.streams.segment.codec.ValueList;
 
 import org.jspecify.annotations.Nullable;
 

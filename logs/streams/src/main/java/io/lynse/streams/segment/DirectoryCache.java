@@ -5,7 +5,7 @@ import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.query.source.EscapeMarker;
-import io.lynse.streams.segment.codec.ByteCursor;
+import io.lynse.streams.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.airlift.compress.v3.Decompressor;
 import io.airlift.compress.v3.lz4.Lz4JavaDecompressor;
 import io.airlift.compress.v3.zstd.ZstdJavaDecompressor;
 import io.lynse.model.Checksums;
-import io.lynse.streams.segment.codec.BloomPages;
-import io.lynse.streams.segment.codec.ByteCursor;
+import io.lynse.streams.codec.BloomPages;
+import io.lynse.streams.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.airlift.compress.v3.Compressor;
 import io.airlift.compress.v3.lz4.Lz4JavaCompressor;
 import io.airlift.compress.v3.zstd.ZstdJavaCompressor;
 import io.lynse.model.Checksums;
-import io.lynse.streams.segment.codec.BloomPages;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.BloomPages;
+import io.lynse.streams.codec.ByteSink;
 
 /**
  * Writes frames, the units of compression and checksums. See {@link SegmentFormat}. The Java codecs

@@ -1,10 +1,10 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.source.RequiredValue;
+import io.lynse.streams.codec.BloomPages;
+import io.lynse.streams.codec.ValueBounds;
+import io.lynse.streams.codec.WordKeys;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.BloomPages;
-import io.lynse.streams.segment.codec.ValueBounds;
-import io.lynse.streams.segment.codec.WordKeys;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

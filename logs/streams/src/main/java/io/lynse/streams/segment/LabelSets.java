@@ -5,8 +5,8 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.events.model.ReadableText;
 import io.lynse.query.logql.LogQl;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 

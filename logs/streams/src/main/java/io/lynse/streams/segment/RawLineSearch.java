@@ -1,9 +1,9 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.source.AsciiSearch;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.ValueBounds;
-import io.lynse.streams.segment.codec.WordKeys;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.ValueBounds;
+import io.lynse.streams.codec.WordKeys;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.lynse.streams.segment;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.AsciiSearch;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.WordKeys;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.WordKeys;
 
 import java.util.Arrays;
 import java.util.function.IntPredicate;

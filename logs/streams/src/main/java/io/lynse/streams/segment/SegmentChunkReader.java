@@ -7,9 +7,9 @@ import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.FieldColumn;
 import io.lynse.query.source.FieldSummary;
 import io.lynse.query.source.LineTemplate;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.ValueBounds;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.ValueBounds;
 
 import org.jspecify.annotations.Nullable;
 

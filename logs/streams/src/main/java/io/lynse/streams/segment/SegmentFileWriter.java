@@ -7,8 +7,8 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
+import io.lynse.streams.codec.ByteSink;
 import io.lynse.streams.segment.LabelSets.LabelSet;
-import io.lynse.streams.segment.codec.ByteSink;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

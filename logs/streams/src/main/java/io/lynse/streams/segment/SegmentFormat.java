@@ -1,8 +1,8 @@
 package io.lynse.streams.segment;
 
 import io.lynse.model.version.ProductVersion;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.SegmentKey;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 

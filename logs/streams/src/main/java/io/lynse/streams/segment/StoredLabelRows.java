@@ -5,9 +5,9 @@ import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.LabelCounts;
 import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.Resolution;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 
 import org.jspecify.annotations.Nullable;
 

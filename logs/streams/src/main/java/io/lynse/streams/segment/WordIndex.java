@@ -1,11 +1,11 @@
 package io.lynse.streams.segment;
 
-import io.lynse.streams.segment.codec.BloomPages;
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.BytesDictionary;
-import io.lynse.streams.segment.codec.ValueBounds;
-import io.lynse.streams.segment.codec.WordKeys;
+import io.lynse.streams.codec.BloomPages;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.BytesDictionary;
+import io.lynse.streams.codec.ValueBounds;
+import io.lynse.streams.codec.WordKeys;
 
 import org.jspecify.annotations.Nullable;
 

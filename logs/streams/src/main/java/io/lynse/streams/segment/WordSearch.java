@@ -1,7 +1,7 @@
 package io.lynse.streams.segment;
 
+import io.lynse.streams.codec.WordKeys;
 import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
-import io.lynse.streams.segment.codec.WordKeys;
 
 import java.util.Arrays;
 import java.util.BitSet;

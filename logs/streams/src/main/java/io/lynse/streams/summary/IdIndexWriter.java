@@ -1,9 +1,9 @@
 package io.lynse.streams.summary;
 
 import io.lynse.query.source.EventChunk;
+import io.lynse.streams.codec.ByteSink;
 import io.lynse.streams.segment.ChunkTexts;
 import io.lynse.streams.segment.SegmentFile;
-import io.lynse.streams.segment.codec.ByteSink;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.lynse.streams.summary;
 
+import io.lynse.streams.codec.ByteCursor;
 import io.lynse.streams.segment.ByteRange;
-import io.lynse.streams.segment.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.streams.summary;
 
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

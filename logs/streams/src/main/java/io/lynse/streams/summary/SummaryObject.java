@@ -1,10 +1,10 @@
 package io.lynse.streams.summary;
 
+import io.lynse.streams.codec.ByteCursor;
 import io.lynse.streams.segment.ByteRange;
 import io.lynse.streams.segment.CorruptSegmentException;
 import io.lynse.streams.segment.SegmentInput;
 import io.lynse.streams.segment.SegmentObject;
-import io.lynse.streams.segment.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.streams.summary;
 
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteSink;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.lynse.streams.summary;
 
+import io.lynse.streams.codec.ByteSink;
 import io.lynse.streams.segment.SegmentFile;
-import io.lynse.streams.segment.codec.ByteSink;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;

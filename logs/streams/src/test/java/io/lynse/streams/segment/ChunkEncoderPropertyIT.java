@@ -7,7 +7,7 @@ import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.BatchChunk.Numbered;
-import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.codec.ByteSink;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

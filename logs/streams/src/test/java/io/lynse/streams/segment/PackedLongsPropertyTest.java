@@ -2,9 +2,9 @@ package io.lynse.streams.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.streams.segment.codec.ByteCursor;
-import io.lynse.streams.segment.codec.ByteSink;
-import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.codec.ByteCursor;
+import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.PackedLongs;
 
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.query.source.BatchChunk.Numbered;
 import io.lynse.query.source.EventChunk;
-import io.lynse.streams.segment.codec.WordKeys;
+import io.lynse.streams.codec.WordKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,4 +1,4 @@
-package io.lynse.streams.segment.codec;
+package io.lynse.streams.codec;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;

@@ -1,4 +1,4 @@
-package io.lynse.streams.segment.codec;
+package io.lynse.streams.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

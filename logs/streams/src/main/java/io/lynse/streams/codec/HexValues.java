@@ -1,4 +1,4 @@
-package io.lynse.streams.segment.codec;
+package io.lynse.streams.codec;
 
 import io.lynse.events.model.ByteWords;
 import io.lynse.query.source.AsciiSearch;

@@ -1,4 +1,4 @@
-package io.lynse.streams.segment.codec;
+package io.lynse.streams.codec;
 
 /**
  * Decimal integers of at most 18 digits, without a plus sign, leading zeros or {@code -0}: {@code

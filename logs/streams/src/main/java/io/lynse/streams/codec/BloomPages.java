@@ -1,4 +1,4 @@
-package io.lynse.streams.segment.codec;
+package io.lynse.streams.codec;
 
 /**
  * A Bloom filter that is divided into pages, so that a lookup reads only one page from the file.
