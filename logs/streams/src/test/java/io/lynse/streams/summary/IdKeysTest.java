@@ -31,7 +31,7 @@ class IdKeysTest {
                                                 + " 01ARZ3NDEKTSV4RRFFQ69G5FAV")))
                 .isEqualTo(
                         "x4783893d x566323ae xb117beb7 xa9912b63 x1ee15230 53502a90 abb71235"
-                            + " 8da32958");
+                                + " 8da32958");
     }
 
     @Test
