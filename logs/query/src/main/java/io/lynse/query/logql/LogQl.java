@@ -16,6 +16,7 @@ import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
 import io.lynse.query.expression.LabelColumns;
 import io.lynse.query.logql.label.DetectedLevel;
+import io.lynse.query.logql.label.EventLevels;
 import io.lynse.query.logql.label.Labels;
 import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.metric.MetricExpr;
@@ -25,6 +26,8 @@ import io.lynse.query.logql.pipeline.FieldOutput;
 import io.lynse.query.logql.pipeline.LabelFilter;
 import io.lynse.query.logql.syntax.LogQlParser;
 import io.lynse.query.logql.syntax.TenantSelectors;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.LabelCounts;
 import io.lynse.query.syntax.TimeExpression;
 
 import java.time.Instant;
@@ -38,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -61,6 +65,9 @@ public final class LogQl {
 
     /** The label with the level of an entry. */
     public static final String LEVEL = DetectedLevel.LABEL;
+
+    /** Identifies the rules that give an event its level. */
+    public static final int LEVEL_RULES_VERSION = DetectedLevel.RULES_VERSION;
 
     /** The limit of series in a result. */
     public static final int SERIES_MAX = MetricStage.SERIES_MAX;
@@ -335,6 +342,14 @@ public final class LogQl {
      */
     public static List<String> pushedLabelFields(String storedList) {
         return StoredLabel.fieldsOfPushed(storedList);
+    }
+
+    /**
+     * Returns a function that takes each event of a chunk in order, and gives its {@link
+     * LabelCounts#LEVELS}.
+     */
+    public static Function<LogEvent, List<String>> levelReader(ChunkReader chunk) {
+        return new EventLevels(chunk)::next;
     }
 
     /** Returns the labels in the column {@link #STREAM} of a row, in a new map. */

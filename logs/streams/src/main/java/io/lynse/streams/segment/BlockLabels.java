@@ -7,7 +7,7 @@ import io.lynse.events.model.ReadableText;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.query.logql.label.EventLevels;
+import io.lynse.query.logql.LogQl;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
@@ -155,11 +155,11 @@ public final class BlockLabels implements AutoCloseable {
         var counts = new LinkedHashMap<Key, RowCounts>();
         var decoder = new ChunkDecoder(chunk);
         try (ChunkReader reader = chunk.open()) {
-            var levels = new EventLevels(reader);
+            Function<LogEvent, List<String>> levels = LogQl.levelReader(reader);
             decoder.forEachEvent(
                     (_, event) ->
                             counts.computeIfAbsent(
-                                            new Key(sets.ofPushed(event), levels.next(event)),
+                                            new Key(sets.ofPushed(event), levels.apply(event)),
                                             _ -> new RowCounts())
                                     .add(event));
             if (RowCounts.mayHaveMetadata(reader.fieldNames()))

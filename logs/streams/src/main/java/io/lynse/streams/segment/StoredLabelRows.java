@@ -1,6 +1,6 @@
 package io.lynse.streams.segment;
 
-import io.lynse.query.logql.label.DetectedLevel;
+import io.lynse.query.logql.LogQl;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.LabelCounts;
 import io.lynse.query.source.LabelRows;
@@ -24,7 +24,7 @@ import java.util.List;
  *          buckets:packed events:packed lineBytes:packed
  * </pre>
  *
- * {@code levelRules} is 0, or the {@link DetectedLevel#RULES_VERSION} that gave the rows their
+ * {@code levelRules} is 0, or the {@link LogQl#LEVEL_RULES_VERSION} that gave the rows their
  * levels. The rows end their frame, whose content is followed by zeros, so absent counts read as a
  * {@code cellCount} of 0.
  */
@@ -79,7 +79,7 @@ final class StoredLabelRows implements LabelRows {
         var numbers = new long[rows.stream().mapToInt(RowCounts::size).sum()];
         if (numbers.length == 0) return;
         out.writeVarint(numbers.length);
-        out.writeVarint(hasLevels ? DetectedLevel.RULES_VERSION : 0);
+        out.writeVarint(hasLevels ? LogQl.LEVEL_RULES_VERSION : 0);
         PackedLongs.write(rows.stream().mapToInt(RowCounts::size).toArray(), rows.size(), out);
         PackedLongs.write(
                 rows.stream().mapToInt(row -> row.hidesMetadata() ? 1 : 0).toArray(),
@@ -104,7 +104,7 @@ final class StoredLabelRows implements LabelRows {
         var in = new ByteCursor(bytes, countsOffset);
         int cells = in.readVarint();
         if (cells == 0) return null;
-        boolean hasLevels = in.readVarint() == DetectedLevel.RULES_VERSION;
+        boolean hasLevels = in.readVarint() == LogQl.LEVEL_RULES_VERSION;
         int[] sizes = PackedLongs.readInts(in, sets.size());
         int[] flags = PackedLongs.readInts(in, sets.size());
         var firstCells = new int[sets.size() + 1];

@@ -1,11 +1,10 @@
-package io.lynse.query.labelcount;
+package io.lynse.query.logql;
 
 import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.query.aggregate.Aggregation;
 import io.lynse.query.command.Bin;
 import io.lynse.query.expression.Buckets;
-import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.label.StoredLabel;
 import io.lynse.query.logql.pipeline.LabelUse;
 import io.lynse.query.logql.pipeline.LogSelection;

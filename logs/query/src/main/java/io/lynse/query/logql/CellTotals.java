@@ -1,4 +1,4 @@
-package io.lynse.query.labelcount;
+package io.lynse.query.logql;
 
 import io.lynse.query.source.LabelCounts;
 
