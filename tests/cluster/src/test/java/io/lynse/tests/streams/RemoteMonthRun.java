@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 class RemoteMonthRun {
     private static final String ALL = "{namespace=~\".+\"}";
     private static final int STEP_SECONDS = 3600;
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final RemoteMonth month = RemoteMonth.of(Integer.getInteger("lynse.blocks", 2800));
     private final long startNanos = System.nanoTime();
@@ -68,9 +68,7 @@ class RemoteMonthRun {
                                                 "LYNSE_JAVA_OPTS",
                                                 "-Xmx1536m",
                                                 "LYNSE_STORAGE_UPLOAD_INTERVAL",
-                                                "5s",
-                                                "LYNSE_CLIENT_REQUEST_TIMEOUT_SECS",
-                                                Long.toString(TIMEOUT.toSeconds())))) {
+                                                "5s"))) {
             RemoteMonth.writeAndUpload(node.start().awaitReady().api());
             node.stop();
             month.addTo(node.dataDirectory(), bucket);
