@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -26,30 +27,41 @@ final class ChunkReadAhead {
     private static final int BATCH_BYTES = 4 << 20;
     private static final int BATCH_CHUNKS_MAX = 128;
     private static final int BATCHES_MAX = 4;
-    private static final int FIRST_BATCH_CHUNKS = 2;
+    private static final int BATCH_CHUNKS_MIN = 2;
     private static final int GROWTH = 4;
 
+    /** Beyond this size, a scan that may stop soon requests half as many chunks as it has read. */
+    private static final int SPECULATIVE_CHUNKS = 16;
+
     private final Predicate<List<EventChunk>> needs;
+    private final BooleanSupplier mayStopSoon;
     private RemoteChunks.Part part;
     private int batchChunks;
+    private boolean isFullSize;
+    private long startedChunks;
 
     /**
-     * @param mayStopEarly if true, the first batches are small, and each is requested only when the
-     *     tasks reach it
+     * @param firstChunks the size of the first batch. Until the batches have their full size, each
+     *     is requested only when the tasks reach it.
      * @param columns see {@link ScanVisitor#columns}
      * @param needs see {@link ScanVisitor#needs}
      */
     ChunkReadAhead(
-            boolean mayStopEarly,
+            int firstChunks,
+            BooleanSupplier mayStopSoon,
             @Nullable Set<String> columns,
             Predicate<List<EventChunk>> needs) {
         this.needs = needs;
+        this.mayStopSoon = mayStopSoon;
         part =
                 columns == null
                         ? new RemoteChunks.Part.Whole()
                         : new RemoteChunks.Part.Columns(columns);
         // The first chunks show whether the columns suffice.
-        batchChunks = mayStopEarly || columns != null ? FIRST_BATCH_CHUNKS : BATCH_CHUNKS_MAX;
+        batchChunks =
+                columns != null
+                        ? BATCH_CHUNKS_MIN
+                        : Math.clamp(firstChunks, BATCH_CHUNKS_MIN, BATCH_CHUNKS_MAX);
     }
 
     <W> void run(List<ScanTask<W>> tasks, ScanWorkers<W> workers) {
@@ -111,7 +123,7 @@ final class ChunkReadAhead {
 
         /** Starts the batch of a task, and possibly later ones. Returns the task's batch. */
         synchronized Batch advanceTo(int index) {
-            boolean isFullSize = batchChunks == BATCH_CHUNKS_MAX;
+
             while (end <= index
                     || (isFullSize && end < tasks.size() && batches.size() < BATCHES_MAX))
                 startBatch();
@@ -119,17 +131,28 @@ final class ChunkReadAhead {
         }
 
         private void startBatch() {
+            int chunksMax =
+                    mayStopSoon.getAsBoolean()
+                            ? (int)
+                                    Math.min(
+                                            batchChunks,
+                                            Math.max(SPECULATIVE_CHUNKS, startedChunks / 2))
+                            : batchChunks;
             int start = end;
             int chunks = 0;
             long bytes = 0;
-            while (end < tasks.size() && chunks < batchChunks && bytes < BATCH_BYTES) {
+            while (end < tasks.size() && chunks < chunksMax && bytes < BATCH_BYTES) {
                 List<EventChunk> next = tasks.get(end++).chunks();
                 RemoteChunks remote = next.getFirst().remote();
                 if (remote == null || !needs.test(next)) continue;
                 chunks += next.size();
                 for (EventChunk chunk : next) bytes += remote.storedBytes(chunk);
             }
-            if (chunks > 0) batchChunks = Math.min(GROWTH * batchChunks, BATCH_CHUNKS_MAX);
+            if (chunks > 0) {
+                isFullSize = chunksMax == BATCH_CHUNKS_MAX;
+                startedChunks += chunks;
+                batchChunks = Math.min(GROWTH * chunksMax, BATCH_CHUNKS_MAX);
+            }
             var batch = new Batch(end, part, new AtomicInteger(end - start), new ArrayList<>());
             batches.add(batch);
             bySegment(tasks.subList(start, end))

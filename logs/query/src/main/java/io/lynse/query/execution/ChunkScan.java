@@ -91,7 +91,7 @@ final class ChunkScan<W> {
         this.visitor = visitor;
         labels = selection.newLabelPruning();
         pruning = new LeafPruning(range, selection, labels);
-        window = new ScanWindow(visitor.mayStopEarly());
+        window = new ScanWindow(visitor.mayStopEarly(), labels.isSelective());
         unopened =
                 new PriorityQueue<>(
                         (left, right) -> visitor.compare(left.node.extent(), right.node.extent()));
@@ -113,7 +113,11 @@ final class ChunkScan<W> {
     void run(ScanThreads threads, QueryBudget budget) {
         var workers = new ScanWorkers<>(threads, budget, visitor::newWorker);
         var readAhead =
-                new ChunkReadAhead(visitor.mayStopEarly(), visitor.columns(), visitor::needs);
+                new ChunkReadAhead(
+                        window.remoteLeavesMax(),
+                        visitor::mayStopSoon,
+                        visitor.columns(),
+                        visitor::needs);
         try {
             while (!unopened.isEmpty()) {
                 budget.checkDeadline();

@@ -75,7 +75,7 @@ final class PageRows {
             EventChunk chunk = selected.get(indexes.getFirst()).source().chunk();
             tasks.add(new ScanTask<>(List.of(chunk), _ -> readChunk(indexes)));
         }
-        new ChunkReadAhead(/* mayStopEarly= */ false, null, _ -> true)
+        new ChunkReadAhead(Integer.MAX_VALUE, () -> false, null, _ -> true)
                 .run(tasks, new ScanWorkers<>(threads, budget, () -> this));
         return IntStream.range(0, rowCount)
                 .mapToObj(index -> Objects.requireNonNull(encoded.get(index)))

@@ -103,6 +103,11 @@ final class PageScan implements ScanVisitor<PageScan> {
         return direction != 0 && (countMax < Long.MAX_VALUE || selection.keepsAll());
     }
 
+    @Override
+    public boolean mayStopSoon() {
+        return mayStopEarly() && matches.get() > 0;
+    }
+
     /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
     @Override
     public int compare(Extent left, Extent right) {

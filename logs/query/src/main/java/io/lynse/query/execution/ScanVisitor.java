@@ -31,6 +31,11 @@ interface ScanVisitor<W> {
         return false;
     }
 
+    /** If true, the scan reads only a few chunks ahead. Runs on the scan threads. */
+    default boolean mayStopSoon() {
+        return mayStopEarly();
+    }
+
     /** Returns true if the node is answered or not needed. Is called once per node. Does no I/O. */
     default boolean trySkip(String stream, ChunkTree node) {
         return false;

@@ -17,10 +17,17 @@ final class ScanWindow {
     private int localLeaves;
     private int remoteLeaves;
 
-    ScanWindow(boolean mayStopEarly) {
-        blocks = mayStopEarly ? 1 : BLOCKS_MAX;
+    /**
+     * @param hasSelector whether few chunks of each segment are expected to match
+     */
+    ScanWindow(boolean mayStopEarly, boolean hasSelector) {
+        blocks = !mayStopEarly ? BLOCKS_MAX : hasSelector ? BLOCK_GROWTH : 1;
         localLeaves = mayStopEarly ? 0 : LEAVES_MAX;
-        remoteLeaves = localLeaves;
+        remoteLeaves = Math.max(localLeaves, hasSelector ? SELECTIVE_GROWTH : 0);
+    }
+
+    int remoteLeavesMax() {
+        return Math.max(1, remoteLeaves);
     }
 
     int blocksMax() {
@@ -30,7 +37,7 @@ final class ScanWindow {
     /** Returns whether a step that has these leaves may take another one. */
     boolean hasRoom(int local, int remote) {
         return local < Math.max(1, localLeaves)
-                && remote < Math.max(1, remoteLeaves)
+                && remote < remoteLeavesMax()
                 && local + remote < LEAVES_MAX;
     }
 

@@ -188,7 +188,7 @@ class ChunkScanTest {
         "200, 1, 1, 2, 1",
         "200, 50, 16, 6, 81",
         "200, 150, 16, 7, 200",
-        "5000, 1, 5000, 90, 5000"
+        "5000, 1, 5000, 95, 5000"
     })
     void roundTripsAreFewAndOpenReadsAreBounded(
             int segments, int firstMatch, int limit, int roundTripsMax, int listedMax) {

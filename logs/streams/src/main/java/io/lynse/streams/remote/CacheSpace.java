@@ -99,8 +99,9 @@ final class CacheSpace {
     synchronized boolean growData(CacheFile file, long bytes, int query) {
         while (reused.bytes > reusedBytesMax()) move(reused.files.getFirst(), probation);
         Usage existing = usages.get(file);
-        if (existing != null && existing.tier.equals(reused) && !makeProtectedRoom(bytes))
-            return false;
+        if (existing != null
+                && existing.tier.equals(reused)
+                && !makeProtectedRoom(bytes, reusedBytesMax())) return false;
         if (!makeRoom(file, bytes, diskHeadroom.getAsLong(), List.of(probation))) return false;
         if (existing == null && probation.files.size() + reused.files.size() >= FILES_MAX)
             evict(select(List.of(probation), 1, file));
@@ -115,15 +116,16 @@ final class CacheSpace {
         Usage usage = usages.get(file);
         if (usage == null) return;
         usage.usedAtNanos = nanoClock.getAsLong();
+        // The rest of the protected space lets its files grow.
         boolean isReused =
                 usage.tier.equals(reused)
-                        || (usage.writer != query && makeProtectedRoom(usage.bytes));
+                        || (usage.writer != query
+                                && makeProtectedRoom(usage.bytes, reusedBytesMax() / 3 * 2));
         move(usage, isReused ? reused : probation);
     }
 
-    private boolean makeProtectedRoom(long bytes) {
-        while (reused.bytes + bytes > reusedBytesMax()
-                || reused.files.size() >= FILES_MAX / 4 * 3) {
+    private boolean makeProtectedRoom(long bytes, long limit) {
+        while (reused.bytes + bytes > limit || reused.files.size() >= FILES_MAX / 4 * 3) {
             if (reused.files.isEmpty()
                     || nanoClock.getAsLong() - reused.files.getFirst().usedAtNanos
                             < IDLE_AFTER.toNanos()) return false;

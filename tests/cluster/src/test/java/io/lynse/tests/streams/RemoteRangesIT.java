@@ -43,8 +43,8 @@ class RemoteRangesIT {
         return "time=" + START.plusSeconds(n) + " n=" + n + " id=" + ids.get(n);
     }
 
-    private List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("node"))) {
+    private List<Path> files(String root, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve(root))) {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();
         }
     }
@@ -86,13 +86,15 @@ class RemoteRangesIT {
                             () ->
                                     node.metric("lynse_stream_buffered_events") == 0
                                             && node.metric("lynse_pending_uploads") == 0
-                                            && files(".seg").isEmpty());
+                                            && files("node", ".seg").isEmpty());
             assertThat(node.metric("lynse_segment_cache_index_bytes")).isPositive();
 
             String lookup = "search id=" + ids.get(TARGET);
             assertThat(events.query(lookup).json().at("/data/events/0/_raw").asString())
                     .isEqualTo(line(TARGET));
-            assertThat(node.metric("lynse_segment_cache_requests_total")).isBetween(1L, 4L);
+            assertThat(node.metric("lynse_segment_cache_requests_total"))
+                    .as("a page of ids for each block, and the chunk")
+                    .isBetween(1L, files("store", ".sum").size() + 1L);
             assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total"))
                     .isBetween(1L, node.metric("lynse_stream_stored_bytes") / 4);
 
@@ -101,7 +103,7 @@ class RemoteRangesIT {
             assertThat(logQl(node, "{index=\"app\"}", 30_000, 30_002))
                     .containsExactlyInAnyOrder(line(30_000), line(30_001));
             assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total"))
-                    .as("three of five chunks")
+                    .as("three chunks")
                     .isLessThan(node.metric("lynse_stream_stored_bytes") * 2 / 3);
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, EVENTS));
         }
