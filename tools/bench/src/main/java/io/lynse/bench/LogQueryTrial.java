@@ -48,17 +48,11 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
                                 data.path("rows").size() == 1
                                         && data.at("/rows/0/0").asLong(-1)
                                                 == events.keywordCount()),
-                new CheckedQuery(
-                        "level=error | timechart span="
-                                + GeneratedEvents.BUCKET_MINUTES
-                                + "m count",
-                        data -> hasCounts(data.path("rows"), events.errorsByBucket())),
+                timechart("level=error", events.errorsByBucket()),
                 new CheckedQuery(
                         "* | stats count by status",
                         data -> hasCounts(data.path("rows"), events.countByStatus())),
-                new CheckedQuery(
-                        "* | timechart span=" + GeneratedEvents.BUCKET_MINUTES + "m count",
-                        data -> hasCounts(data.path("rows"), events.countByBucket())),
+                timechart("*", events.countByBucket()),
                 new CheckedQuery(
                         "* | stats p95(duration_ms) by path",
                         data ->
@@ -75,9 +69,9 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
             Function<TraceSample, CheckedQuery> traceAsWord,
             CheckedQuery topHosts,
             CheckedQuery keywordCount,
-            CheckedQuery errorTimechart,
+            IntFunction<CheckedQuery> errorTimechart,
             CheckedQuery countByStatus,
-            CheckedQuery timechart,
+            IntFunction<CheckedQuery> timechart,
             CheckedQuery p95ByPath) {
         List<TraceSample> traces = events.traces();
         return List.of(
@@ -91,9 +85,9 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
                         round -> traceAsWord.apply(trace(traces, 2 * round + 1))),
                 new LogQueryTrial("top_hosts_ms", "the ten most frequent hosts", _ -> topHosts),
                 new LogQueryTrial("keyword_count_ms", "count a keyword", _ -> keywordCount),
-                new LogQueryTrial("error_timechart_ms", "timechart of errors", _ -> errorTimechart),
+                new LogQueryTrial("error_timechart_ms", "timechart of errors", errorTimechart),
                 new LogQueryTrial("count_by_status_ms", "count by status", _ -> countByStatus),
-                new LogQueryTrial("timechart_ms", "timechart", _ -> timechart),
+                new LogQueryTrial("timechart_ms", "timechart", timechart),
                 new LogQueryTrial("p95_by_path_ms", "p95 by path", _ -> p95ByPath));
     }
 
@@ -118,6 +112,14 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
     // The prime stride spreads the lookups over the day, and gives each one another id.
     private static TraceSample trace(List<TraceSample> traces, int lookup) {
         return traces.get((int) (lookup * 7_919L % traces.size()));
+    }
+
+    /** Each round has another text, because a node reuses the partial results of a timechart. */
+    private static IntFunction<CheckedQuery> timechart(String search, Map<String, Long> expected) {
+        String text =
+                search + " | timechart span=" + GeneratedEvents.BUCKET_MINUTES + "m count as n";
+        return round ->
+                new CheckedQuery(text + round, data -> hasCounts(data.path("rows"), expected));
     }
 
     private static CheckedQuery lookup(String prefix, TraceSample trace) {

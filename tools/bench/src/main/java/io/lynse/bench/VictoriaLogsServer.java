@@ -66,23 +66,27 @@ final class VictoriaLogsServer implements LogServer {
                 new CheckedQuery(
                         GeneratedEvents.KEYWORD + " | stats count() n",
                         lines -> count(lines) == events.keywordCount()),
-                new CheckedQuery(
-                        "level:=error | stats by (_time:"
-                                + GeneratedEvents.BUCKET_MINUTES
-                                + "m) count() n",
-                        lines ->
-                                LogQueryTrial.hasCounts(
-                                        rows(lines, "_time"), events.errorsByBucket())),
+                _ ->
+                        new CheckedQuery(
+                                "level:=error | stats by (_time:"
+                                        + GeneratedEvents.BUCKET_MINUTES
+                                        + "m) count() n",
+                                lines ->
+                                        LogQueryTrial.hasCounts(
+                                                rows(lines, "_time"), events.errorsByBucket())),
                 new CheckedQuery(
                         "* | stats by (status) count() n",
                         lines ->
                                 LogQueryTrial.hasCounts(
                                         rows(lines, "status"), events.countByStatus())),
-                new CheckedQuery(
-                        "* | stats by (_time:" + GeneratedEvents.BUCKET_MINUTES + "m) count() n",
-                        lines ->
-                                LogQueryTrial.hasCounts(
-                                        rows(lines, "_time"), events.countByBucket())),
+                _ ->
+                        new CheckedQuery(
+                                "* | stats by (_time:"
+                                        + GeneratedEvents.BUCKET_MINUTES
+                                        + "m) count() n",
+                                lines ->
+                                        LogQueryTrial.hasCounts(
+                                                rows(lines, "_time"), events.countByBucket())),
                 new CheckedQuery(
                         "* | stats by (path) quantile(0.95, duration_ms) n",
                         lines ->

@@ -350,6 +350,12 @@ public final class Aggregation {
                                                 || kind == AccumulatorKind.LABEL_SETS);
     }
 
+    /** Returns whether each group keeps only counts, sums and extremes. */
+    public boolean hasSmallStates() {
+        var small = Set.of(AccumulatorKind.COUNT, AccumulatorKind.SUM, AccumulatorKind.EXTREMES);
+        return !hasWildcards() && inputs.stream().map(Input::kind).allMatch(small::contains);
+    }
+
     /**
      * Returns whether one row can stand for events that differ only in a field, if it has their sum
      * in that field.

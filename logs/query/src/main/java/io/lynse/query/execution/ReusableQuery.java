@@ -9,6 +9,9 @@ import io.lynse.query.syntax.QueryEnvironment;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Instant;
+import java.time.ZoneId;
+
 /**
  * A query without its time range. Equal instances have the same partial result for the same events.
  * An API key's scope is not part of it, because a scope hides only whole streams.
@@ -31,7 +34,12 @@ sealed interface ReusableQuery {
      * @param hasBuckets whether the first key is a time bucket, which can depend on the number of
      *     steps
      */
-    record Text(String text, int position, boolean hasBuckets, Panes.@Nullable Grid grid)
+    record Text(
+            String text,
+            @Nullable ZoneId zone,
+            int position,
+            boolean hasBuckets,
+            Panes.@Nullable Grid grid)
             implements ReusableQuery {
         @Override
         public long heapBytes() {
@@ -44,13 +52,21 @@ sealed interface ReusableQuery {
             ShardRequest.Scope scope, Aggregation aggregation, ChunkAggregator aggregator) {
         Aggregation.CountedFields fields = aggregator.countedFields();
         if (fields != null) return new FieldValues(fields);
-        // If a template reads the clock, the environment has the start of the query.
-        if (!scope.environment().equals(QueryEnvironment.DEFAULT)) return null;
-        String text =
-                aggregator.listsSources() ? scope.text() : LogQlOrigin.withoutTimes(scope.text());
-        boolean hasSmallStates = aggregation.onlyAdds() || aggregator.listsSources();
-        if (text == null || !(hasSmallStates || aggregation.hasPanes())) return null;
-        return new Text(text, scope.position(), aggregation.isTimechart(), aggregation.paneGrid());
+        // The environment has a start time or the rows of subqueries only if the query uses them.
+        ZoneId zone = scope.environment().zone();
+        if (!scope.environment().equals(new QueryEnvironment(zone, Instant.EPOCH))) return null;
+        String text = reusableText(scope.text(), aggregation, aggregator);
+        if (text == null) return null;
+        return new Text(
+                text, zone, scope.position(), aggregation.isTimechart(), aggregation.paneGrid());
+    }
+
+    private static @Nullable String reusableText(
+            String text, Aggregation aggregation, ChunkAggregator aggregator) {
+        if (aggregation.hasPanes()) return LogQlOrigin.withoutTimes(text);
+        if (aggregation.isTimechart()) return aggregation.hasSmallStates() ? text : null;
+        if (aggregator.listsSources()) return text;
+        return aggregation.onlyAdds() ? LogQlOrigin.withoutTimes(text) : null;
     }
 
     /** Returns the times at which a partial result can be divided, or null if there are none. */

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import java.util.stream.LongStream;
 /** Compares repeated queries with those of a shard that caches nothing, and counts their reads. */
 class IncrementalScanPropertyTest {
     private static final long BASE = 1_700_000_000_000_000_000L;
+    private static final long HOUR = Duration.ofHours(1).toNanos();
     private static final List<String> PANELS =
             List.of(
                     "sum by (g) (count_over_time({} RANGE))",
@@ -118,6 +122,66 @@ class IncrementalScanPropertyTest {
                 assertThat(shard.listedSegments).as(query).hasValue(pipelines);
                 assertThat(shard.openedChunks).as(query).hasValue(2 * pipelines);
             }
+        }
+    }
+
+    private static List<Map<String, Object>> rows(BlockShard from, LogQuery query) {
+        var rows = new ArrayList<Map<String, Object>>();
+        from.queries().run(query, 0, Long.MAX_VALUE, rows::add, TwoShards.minute());
+        return rows;
+    }
+
+    private void checkNative(String text, long fromHour, long toHour, String zone) {
+        var query =
+                new LogQuery(
+                        "from main | " + text,
+                        BASE + fromHour * HOUR,
+                        BASE + toHour * HOUR,
+                        false,
+                        Instant.EPOCH.plusNanos(BASE + toHour * HOUR),
+                        false,
+                        ZoneId.of(zone));
+        shard.listedSegments.set(0);
+        assertThat(rows(shard, query)).as("%s", query).isEqualTo(rows(reference, query));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "timechart span=7h count",
+                "search g=g1 | timechart span=1d count by g",
+                "json | timechart span=1d avg(v), max(v) by k"
+            })
+    void aRefreshedTimechartReadsOnlyTheEndsOfItsRange(String text) {
+        append(events(LongStream.rangeClosed(1, 400).map(hour -> hour * HOUR)));
+
+        checkNative(text, 43, 343, "Asia/Tokyo");
+        checkNative(text, 45, 345, "Asia/Tokyo");
+
+        assertThat(shard.listedSegments).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "timechart span=1d count by g",
+                "json | timechart span=5h sum(v), min(v), per_hour(v) by k",
+                "eval _time=_time-86400 | timechart span=1d count",
+                "where _time>now()-360000 | timechart span=1d count",
+                "timechart span=1d limit=1 count by _raw",
+                "timechart count"
+            })
+    void aTimechartDoesNotDependOnEarlierQueries(String text) {
+        var random = new Random(1);
+        append(events(LongStream.range(0, 200).map(hour -> (hour + random.nextInt(8)) * HOUR)));
+        for (int refresh = 0; refresh < 24; refresh++) {
+            long from = random.nextInt(100);
+            checkNative(
+                    text,
+                    from,
+                    from + random.nextInt(1, 200),
+                    random.nextBoolean() ? "Asia/Tokyo" : "America/Denver");
+            if (refresh % 6 == 0) append(events(random.longs(5, 0, 250 * HOUR)));
         }
     }
 

@@ -21,7 +21,7 @@ class PartialResultCacheTest {
         for (int block = fromBlock; block < toBlock; block++) {
             var key =
                     new PartialResultCache.Key(
-                            new ReusableQuery.Text(text, 0, false, null),
+                            new ReusableQuery.Text(text, null, 0, false, null),
                             "main",
                             ChunkTree.Extent.EMPTY,
                             block);
