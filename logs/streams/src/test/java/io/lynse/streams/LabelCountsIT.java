@@ -25,6 +25,12 @@ import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.logql.LabelStats;
 import io.lynse.query.logql.LogQl;
 import io.lynse.query.logql.Series;
+import io.lynse.query.source.BlockIndex;
+import io.lynse.query.source.ChunkKey;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.EventView;
+import io.lynse.query.source.Resolution;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 import io.lynse.streams.segment.LabelTableFiles;
@@ -35,6 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +50,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -68,6 +76,10 @@ class LabelCountsIT {
     @AutoClose
     private final ShardQueryExecutor executor =
             new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 0));
+
+    @AutoClose
+    private final ShardQueryExecutor cachingExecutor =
+            new ShardQueryExecutor(new ShardQuerySettings(2, 16, 64 << 20, 16 << 20));
 
     private ObservedStore store;
     @AutoClose private TestStreams node;
@@ -169,6 +181,129 @@ class LabelCountsIT {
         assertThat(answers(requests, "")).isEqualTo(expected);
     }
 
+    /** Why a summary cannot count one of a block's chunks. */
+    enum Obstacle {
+        NO_LABELS,
+        COLOURED_LABEL,
+        LONG_LEVEL,
+        TOO_MANY_CELLS;
+
+        LogEvent event() {
+            return switch (this) {
+                case NO_LABELS -> labeled(Map.of(), Map.of());
+                case COLOURED_LABEL -> labeled(Map.of("app", "a", "pod", "\033[31mp"), Map.of());
+                case LONG_LEVEL -> labeled(Map.of("app", "a"), Map.of("level", "x".repeat(65)));
+                case TOO_MANY_CELLS -> labeled(Map.of("app", "a"), Map.of());
+            };
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anUncountedChunkLeavesTheRestOfItsBlockCounted(Obstacle obstacle) {
+        appendBlockWith(obstacle);
+        List<Request> early =
+                List.of(
+                        values("app", MINUTE, HOUR),
+                        metric("count", "level, detected_level", 0, HOUR, MINUTE, MINUTE));
+        List<Request> whole =
+                List.of(
+                        names(0, 30 * DAY),
+                        values(LogQl.STREAM, 0, 30 * DAY),
+                        stats(MINUTE, 30 * DAY),
+                        metric("bytes", "pod, level", 0, 30 * DAY, 61 * MINUTE, 61 * MINUTE));
+        List<Object> expectedEarly = answers(early, SCAN);
+        List<Object> expectedWhole = answers(whole, SCAN);
+        node.upload(store).forEach(node::submit);
+
+        store.gets.clear();
+        assertThat(answers(early, "")).isEqualTo(expectedEarly);
+        assertThat(store.gets).isNotEmpty().allMatch(get -> get.key().endsWith(".sum"));
+        assertThat(answers(whole, "")).isEqualTo(expectedWhole);
+        assertThat(answers(whole, SCAN)).isEqualTo(expectedWhole);
+    }
+
+    /** The summary answers only the ranges that end at a full minute. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, MINUTE})
+    void cachedResultsAndAPartlyCountedBlockIncludeEachEventOnce(long from) {
+        appendBlockWith(Obstacle.NO_LABELS);
+        List<Request> requests =
+                Stream.of(4 * DAY, 5 * DAY + SECOND, 6 * DAY, 30 * DAY, 30 * DAY)
+                        .map(to -> stats(from, to))
+                        .toList();
+        List<Object> expected = answers(requests, SCAN);
+        node.upload(store).forEach(node::submit);
+
+        logQl = LabelQueriesIT.logQl(node, cachingExecutor);
+        assertThat(answers(requests, "")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_LABELS", "LONG_LEVEL"})
+    void aDeletionAndAnExpiryChangeCachedCountsAtOnce(Obstacle obstacle) {
+        appendBlockWith(obstacle);
+        node.upload(store).forEach(node::submit);
+        logQl = LabelQueriesIT.logQl(node, cachingExecutor);
+        assertThat(countEntries()).isEqualTo(10_000);
+
+        node.submit(EventDeletionIT.find(node, " event 7."));
+        assertThat(countEntries()).isEqualTo(9_999);
+
+        node.expire(2);
+        assertThat(countEntries()).isZero();
+    }
+
+    private long countEntries() {
+        return logQl.labelStats("{app=~`a|b`}", true, 0, 30 * DAY, _ -> {}, minutes()).entries();
+    }
+
+    @Test
+    void eachSectionOfASummaryKeepsItsOwnCacheKey() {
+        node.dataset().enableBlockSummaries();
+        appendBlock("main", 100, new Random(1), pods());
+        node.upload(store).forEach(node::submit);
+
+        assertThat(cacheKeysOfSections()).doesNotHaveDuplicates().isEqualTo(cacheKeysOfSections());
+    }
+
+    private List<ChunkKey> cacheKeysOfSections() {
+        var keys = new ArrayList<ChunkKey>();
+        try (EventView view = node.dataset().view()) {
+            ChunkTree tree = view.chunkTrees("main", -DAY, DAY, 0).getFirst();
+            while (tree instanceof ChunkTree.Branch branch)
+                tree = branch.children().get().getFirst();
+            BlockIndex index = Objects.requireNonNull(((ChunkTree.Block) tree).index());
+            for (Resolution each : Resolution.values()) {
+                try (var section = index.labelRows(each);
+                        ChunkReader reader = section.await().orElseThrow().rows().sets().open()) {
+                    keys.add(reader.key());
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** Appends one event per minute. The obstacle is in the second chunk, on the fourth day. */
+    private void appendBlockWith(Obstacle obstacle) {
+        node.dataset().enableBlockSummaries();
+        var writer = new EventBatchWriter();
+        LogEvent usual = labeled(Map.of("app", "a"), Map.of());
+        int events = obstacle == Obstacle.TOO_MANY_CELLS ? 22_000 : 10_000;
+        for (int i = 0; i < events; i++) {
+            LogEvent event = i == 5_000 ? obstacle.event() : usual;
+            byte[] line = ("debug event " + i + ".").getBytes(UTF_8);
+            writer.add(event.setRaw(line, 0, line.length).setTime(i * MINUTE + SECOND));
+        }
+        append("main", writer, 1);
+        TestStreams.waitUntil(() -> node.dataset().readyUploads().size() == 1);
+    }
+
+    private static LogEvent labeled(Map<String, String> labels, Map<String, String> metadata) {
+        return new LabeledEvent("", 0, false, labels, metadata, Map.of("app", "b"), "debug")
+                .toStored();
+    }
+
     private List<Request> alignedRequests() {
         return List.of(
                 names(-DAY, DAY),
@@ -240,15 +375,19 @@ class LabelCountsIT {
                                 .getBytes(random.nextBoolean() ? UTF_8 : ISO_8859_1);
                 writer.add(event.setRaw(line, 0, line.length).setTime(time(random)));
             }
-            node.submit(
-                    TestStreams.entry(1, blockBytesMax)
-                            .addStreams(
-                                    StreamBatch.newBuilder()
-                                            .setStream(stream)
-                                            .setEvents(ByteString.copyFrom(writer.toBytes())))
-                            .build());
+            append(stream, writer, blockBytesMax);
         }
         TestStreams.waitUntil(() -> node.dataset().readyUploads().size() > ready);
+    }
+
+    private void append(String stream, EventBatchWriter writer, long blockBytesMax) {
+        node.submit(
+                TestStreams.entry(1, blockBytesMax)
+                        .addStreams(
+                                StreamBatch.newBuilder()
+                                        .setStream(stream)
+                                        .setEvents(ByteString.copyFrom(writer.toBytes())))
+                        .build());
     }
 
     private void delete(Random random) {

@@ -12,6 +12,8 @@ import io.lynse.query.logql.LabelAggregation;
 import io.lynse.query.logql.LabelQuery;
 import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.ShardStep;
+import io.lynse.query.source.BlockIndex;
+import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
@@ -31,7 +33,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Computes the partial states of one aggregation on a shard. */
 final class AggregateScan extends IncrementalScan<ChunkAggregator> {
@@ -148,7 +150,8 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
 
     /** Answers a remote block from the label counts in its summary. */
     @Override
-    public @Nullable Pending<Predicate<Object>> startShortcut(String stream, ChunkTree node) {
+    public @Nullable Pending<Supplier<ChunkCandidates>> startShortcut(
+            String stream, ChunkTree node) {
         if (labelQuery == null
                 || !(node instanceof ChunkTree.Block block)
                 || block.index() == null
@@ -161,21 +164,33 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
         return block.index()
                 .labelRows(resolution)
                 .map(
-                        rows ->
-                                _ -> {
-                                    if (rows.isEmpty()
-                                            || addCounts(
-                                                            part,
-                                                            table ->
-                                                                    labels.addBlock(
-                                                                            stream,
-                                                                            block.extent(),
-                                                                            rows.get(),
-                                                                            table))
-                                                    .isEmpty()) return false;
-                                    finish(block);
-                                    return true;
-                                });
+                        section ->
+                                () ->
+                                        section.isEmpty()
+                                                ? ChunkCandidates.ALL
+                                                : addFromSummary(
+                                                        stream, block, labels, section.get()));
+    }
+
+    /** Returns the chunks that the scan must still add. */
+    private ChunkCandidates addFromSummary(
+            String stream,
+            ChunkTree.Block block,
+            LabelAggregation labels,
+            BlockIndex.LabelSection section) {
+        // The id index probably excludes the uncounted chunks too.
+        if (!section.isComplete()
+                && selection.requiredTexts().stream()
+                        .anyMatch(text -> text.length >= LeafPruning.ID_BYTES_MIN))
+            return ChunkCandidates.ALL;
+        Set<Long> answered =
+                addCounts(
+                        partOf(block),
+                        table -> labels.addBlock(stream, block.extent(), section, table));
+        if (answered.isEmpty()) return ChunkCandidates.ALL;
+        if (section.isComplete()) finish(block);
+        else markPartlyAnswered(stream, block);
+        return section.uncounted();
     }
 
     /** Removes the chunks that the label table of their segment answers. */

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Visits the chunks of a range. This is a best-first search of the {@link ChunkTree}s in steps, and
@@ -60,7 +61,7 @@ final class ChunkScan<W> {
         }
     }
 
-    private record Shortcut<W>(Visit visit, Pending<Predicate<W>> answer) {}
+    private record Shortcut(Visit visit, Pending<Supplier<ChunkCandidates>> answer) {}
 
     private record WaitingTask<W>(Extent extent, ScanTask<W> task) {}
 
@@ -77,7 +78,7 @@ final class ChunkScan<W> {
     // The nodes of the current step.
     private final List<Visit> blocks = new ArrayList<>();
     private final List<Visit> leaves = new ArrayList<>();
-    private final List<Shortcut<W>> shortcuts = new ArrayList<>();
+    private final List<Shortcut> shortcuts = new ArrayList<>();
     private int remoteLeaves;
 
     ChunkScan(
@@ -179,16 +180,18 @@ final class ChunkScan<W> {
     }
 
     private boolean startShortcut(Visit visit) {
-        Pending<Predicate<W>> answer = visitor.startShortcut(visit.stream, visit.node);
-        if (answer != null) shortcuts.add(new Shortcut<>(visit, answer));
+        Pending<Supplier<ChunkCandidates>> answer = visitor.startShortcut(visit.stream, visit.node);
+        if (answer != null) shortcuts.add(new Shortcut(visit, answer));
         return answer != null;
     }
 
     private void runShortcuts(ScanWorkers<W> workers) {
         workers.forEach(
                 List.copyOf(shortcuts),
-                (worker, each) -> {
-                    each.visit.isAnswered = each.answer.await().test(worker);
+                (_, each) -> {
+                    ChunkCandidates rest = each.answer.await().get();
+                    each.visit.isAnswered = rest.equals(ChunkCandidates.NONE);
+                    if (!rest.equals(ChunkCandidates.ALL)) each.visit.candidates = rest;
                     each.answer.close();
                 });
         shortcuts.clear();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +49,9 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
 
     /** The parts of the blocks in progress. The scan's window bounds their number. */
     private final Queue<Part> blocks = new ConcurrentLinkedQueue<>();
+
+    /** The streams of the blocks in progress of which a shortcut has added some chunks. */
+    private final Map<ChunkTree.Extent, String> partlyAnswered = new ConcurrentHashMap<>();
 
     /**
      * @param query null to bypass the cache
@@ -114,6 +118,10 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
         EventRange range =
                 parent.unread.between(node.extent().minTimeNanos(), node.extent().maxTimeNanos());
         if (range.minTimeNanos() > range.maxTimeNanos()) return true;
+        if (isPartlyAnswered(key)) {
+            parts.put(node, new Part(parent, key, range));
+            return false;
+        }
         CachedPartial cached = cache.get(key);
         if (cached != null && cached.covers(range) && cached.answersStartOf(range, query.grid())) {
             parent.add(cached, range);
@@ -149,12 +157,30 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
         part.unread = range.between(cached.maxTimeNanos() + 1, Long.MAX_VALUE);
     }
 
+    /**
+     * Makes the segments of a block bypass the cache. A cached result would repeat the chunks that
+     * a shortcut has added, and a new result would lack them.
+     */
+    final void markPartlyAnswered(String stream, ChunkTree.Block block) {
+        partlyAnswered.put(block.extent(), stream);
+    }
+
+    private boolean isPartlyAnswered(PartialResultCache.Key leaf) {
+        return partlyAnswered.entrySet().stream()
+                .anyMatch(block -> isInBlock(leaf, block.getValue(), block.getKey()));
+    }
+
+    private static boolean isInBlock(
+            PartialResultCache.Key leaf, String stream, ChunkTree.Extent block) {
+        return stream.equals(leaf.stream())
+                && block.firstSequence() <= leaf.extent().firstSequence()
+                && block.lastSequence() >= leaf.extent().lastSequence();
+    }
+
     private Part blockOf(PartialResultCache.Key leaf) {
         for (Part part : blocks) {
             PartialResultCache.Key block = Objects.requireNonNull(part.key);
-            if (block.stream().equals(leaf.stream())
-                    && block.extent().firstSequence() <= leaf.extent().firstSequence()
-                    && block.extent().lastSequence() >= leaf.extent().lastSequence()) return part;
+            if (isInBlock(leaf, block.stream(), block.extent())) return part;
         }
         return total;
     }
@@ -171,6 +197,7 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
 
     @Override
     public final void onBlockDone(String stream, ChunkTree.Block block) {
+        partlyAnswered.remove(block.extent());
         finish(block);
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  */
 final class LeafPruning {
     /** A shorter text is probably a common word, which the filters do not rule out. */
-    private static final int ID_BYTES_MIN = 16;
+    static final int ID_BYTES_MIN = 16;
 
     private static final int SAMPLE_CHUNKS = 64;
 
@@ -40,7 +40,7 @@ final class LeafPruning {
         }
 
         private boolean isPrunedByLabels() {
-            return candidates instanceof ChunkCandidates.ByLabels;
+            return candidates instanceof ChunkCandidates.ByLabels found && found.isExact();
         }
 
         private Listing retain(List<EventChunk> kept) {
@@ -156,7 +156,9 @@ final class LeafPruning {
                                 each ->
                                         !each.chunks.isEmpty()
                                                 && (each.candidates.equals(ChunkCandidates.ALL)
-                                                        || each.isPrunedByLabels()))
+                                                        || each.candidates
+                                                                instanceof
+                                                                ChunkCandidates.ByLabels))
                         .toList();
         if (listings.isEmpty()) return;
         List<String> words =

@@ -1,5 +1,6 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The query's side of a {@link ChunkScan}. A method runs on the request's thread while no other
@@ -43,9 +44,10 @@ interface ScanVisitor<W> {
 
     /**
      * Starts the reads that may answer a block or a leaf without its chunks, and does not block. A
-     * scan thread runs the predicate, which returns whether it has answered the node.
+     * scan thread runs the supplier, which returns the chunks that it has not answered.
      */
-    default @Nullable Pending<Predicate<W>> startShortcut(String stream, ChunkTree node) {
+    default @Nullable Pending<Supplier<ChunkCandidates>> startShortcut(
+            String stream, ChunkTree node) {
         return null;
     }
 

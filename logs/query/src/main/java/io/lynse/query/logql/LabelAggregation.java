@@ -7,6 +7,7 @@ import io.lynse.query.aggregate.KeySlots;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.StoredLabel;
+import io.lynse.query.source.BlockIndex;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.CountedReader;
@@ -30,9 +31,10 @@ import java.util.stream.IntStream;
 
 /**
  * Runs a {@link LabelQuery} on {@link LabelRows} instead of events. The query's own filters and
- * group keys run on the rows, and each row has the weight of its events. A block or a chunk is
- * answered completely or not at all. The caller must scan it if one of its selected rows lacks a
- * label that the query reads, lacks counts, or has a bucket that an edge divides.
+ * group keys run on the rows, and each row has the weight of its events. The counted part of a
+ * block, or a chunk, is answered completely or not at all. The caller must scan it if one of its
+ * selected rows lacks a label that the query reads, lacks counts, or has a bucket that an edge
+ * divides.
  *
  * <p>The caller must not pass blocks or chunks with deleted events, or with sequence numbers beyond
  * the request.
@@ -68,10 +70,20 @@ public record LabelAggregation(LabelQuery query, long minNanos, long maxNanos, Q
                 resolution, extent, minNanos, maxNanos, time -> query.paneAt(aggregation, time));
     }
 
-    public Outcome addBlock(String stream, Extent block, LabelRows table, ChunkAggregator into) {
+    /** Adds the counted chunks of a block. */
+    public Outcome addBlock(
+            String stream, Extent block, BlockIndex.LabelSection section, ChunkAggregator into) {
+        LabelRows table = section.rows();
         try (ChunkReader reader = table.sets().open()) {
-            return add(
-                    stream, List.of(new Part(block, 0, table.sets().size())), table, reader, into);
+            Outcome outcome =
+                    add(
+                            stream,
+                            List.of(new Part(block, 0, table.sets().size())),
+                            table,
+                            reader,
+                            into);
+            // The scan of the uncounted chunks reports the other events as pruned.
+            return section.isComplete() ? outcome : new Outcome(outcome.answered, 0);
         }
     }
 

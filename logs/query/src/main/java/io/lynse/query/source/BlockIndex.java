@@ -11,6 +11,17 @@ import java.util.function.Function;
  */
 public interface BlockIndex {
     /**
+     * The label counts of a block at one resolution.
+     *
+     * @param uncounted the chunks whose events the rows do not include
+     */
+    record LabelSection(LabelRows rows, ChunkCandidates uncounted) {
+        public boolean isComplete() {
+            return uncounted.equals(ChunkCandidates.NONE);
+        }
+    }
+
+    /**
      * Starts to find the chunks that can contain all texts. The result is {@link
      * ChunkCandidates#ALL} if no text has an id, or if the summary is lost.
      *
@@ -22,10 +33,10 @@ public interface BlockIndex {
      * Starts to read the block's label sets with their counts. The result is empty if the summary
      * lacks them or is lost.
      */
-    Pending<Optional<LabelRows>> labelRows(Resolution resolution);
+    Pending<Optional<LabelSection>> labelRows(Resolution resolution);
 
     /**
-     * Starts to find the chunks that have a selected label set. The result is {@link
+     * Starts to find the chunks that can have a selected label set. The result is {@link
      * ChunkCandidates#ALL} if the summary lacks the label sets or is lost.
      *
      * @param selector returns the matching rows of {@link LabelRows#sets}

@@ -25,9 +25,13 @@ public interface ChunkCandidates {
         }
     }
 
-    /** Exactly the chunks with a selected label set, so label tables would exclude no more. */
+    /**
+     * The chunks that the label sets of a summary neither exclude nor answer.
+     *
+     * @param isExact whether each has a selected label set, so label tables would exclude no more
+     */
     @SuppressWarnings("ArrayRecordComponent") // compared only with the constants
-    record ByLabels(long[] sortedFirstSequences) implements ChunkCandidates {
+    record ByLabels(long[] sortedFirstSequences, boolean isExact) implements ChunkCandidates {
         @Override
         public boolean includesSegment(ChunkTree.Extent segment) {
             int at = Arrays.binarySearch(sortedFirstSequences, segment.firstSequence());

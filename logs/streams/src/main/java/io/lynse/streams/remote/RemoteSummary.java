@@ -1,11 +1,13 @@
 package io.lynse.streams.remote;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.error.LynseException;
 import io.lynse.query.source.BlockIndex;
 import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkTree;
+import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
-import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.Pending;
 import io.lynse.query.source.Resolution;
 import io.lynse.streams.codec.ByteCursor;
@@ -22,7 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,6 +46,11 @@ public final class RemoteSummary implements BlockIndex {
     private final List<RemoteSegment> segments;
     private final RemoteObject remote;
     private final AtomicBoolean lossLogged = new AtomicBoolean();
+
+    /** These identify the rows of the label sections in caches. */
+    @GuardedBy("this")
+    private final Map<Resolution, EscapeMarker.Cache> labelEscapes =
+            new EnumMap<>(Resolution.class);
 
     /**
      * Makes the segments read their chunk indexes from the summary. Sends no request.
@@ -115,10 +124,13 @@ public final class RemoteSummary implements BlockIndex {
     }
 
     @Override
-    public Pending<Optional<LabelRows>> labelRows(Resolution resolution) {
+    public Pending<Optional<LabelSection>> labelRows(Resolution resolution) {
         return start(
                 SummarySection.ofLabels(resolution),
-                section -> Optional.of(BlockLabels.read(object.key(), section, resolution)),
+                section ->
+                        Optional.of(
+                                BlockLabels.read(
+                                        object.key(), section, resolution, escapesOf(resolution))),
                 Optional.empty());
     }
 
@@ -126,13 +138,14 @@ public final class RemoteSummary implements BlockIndex {
     public Pending<ChunkCandidates> findByLabels(Function<EventChunk, BitSet> selector) {
         return start(
                 SummarySection.LABEL_TOTALS,
-                section -> {
-                    long[] chunks = BlockLabels.findChunks(object.key(), section, selector);
-                    return chunks.length == 0
-                            ? ChunkCandidates.NONE
-                            : new ChunkCandidates.ByLabels(chunks);
-                },
+                section ->
+                        BlockLabels.findChunks(
+                                object.key(), section, escapesOf(Resolution.WHOLE), selector),
                 ChunkCandidates.ALL);
+    }
+
+    private synchronized EscapeMarker.Cache escapesOf(Resolution resolution) {
+        return labelEscapes.computeIfAbsent(resolution, _ -> new EscapeMarker.Cache());
     }
 
     /**

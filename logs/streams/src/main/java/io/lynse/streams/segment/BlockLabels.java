@@ -8,6 +8,8 @@ import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.query.logql.LogQl;
+import io.lynse.query.source.BlockIndex;
+import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
@@ -30,12 +32,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Writes and reads the label sets of a block's summary. Each {@link Resolution} has one section, so
  * a query needs one read. The section {@code WHOLE} has one row per label set, and lists the chunks
- * of each row. The others have one row per label set and level. A block with an event without
- * pushed labels has no section. Not thread-safe.
+ * of each row. The others have one row per label set and level. Not thread-safe.
+ *
+ * <p>A section counts a chunk completely or not at all. A chunk is uncounted if it is in {@code
+ * firstSequences}, but in no row's list. The sections over time have no such lists, so they name
+ * only their uncounted chunks.
  *
  * <pre>
  * section = frameBytes frame( listBytes [ lists ] rows )     see StoredLabelRows
@@ -60,6 +67,14 @@ public final class BlockLabels implements AutoCloseable {
      * @param levels the values of {@link LabelCounts#LEVELS}, or none
      */
     private record Key(LabelSet set, List<String> levels) {
+        boolean hasStorableSet() {
+            return set.isPushed() && !set.hasField(PushedLabels.METADATA);
+        }
+
+        boolean hasStorableLevels() {
+            return levels.stream().allMatch(BlockLabels::isStorable);
+        }
+
         LogEvent toEvent(LogEvent into) {
             set.toEvent(into);
             if (!levels.isEmpty())
@@ -76,19 +91,35 @@ public final class BlockLabels implements AutoCloseable {
     }
 
     private static final class Table {
+        final Resolution resolution;
         final Map<Key, RowCounts> rows = new LinkedHashMap<>();
+        final BitSet countedChunks = new BitSet();
         int cells;
+        int longestRow;
 
-        /** Returns false if the table exceeds a limit. */
-        boolean add(Key key, RowCounts minutes, Resolution resolution) {
-            RowCounts row = rows.computeIfAbsent(key, _ -> new RowCounts());
-            cells -= row.size();
-            row.addAll(minutes, resolution);
-            cells += row.size();
-            return rows.size() <= StoredLabelRows.ROWS_MAX
-                    && cells <= StoredLabelRows.CELLS_MAX
-                    && row.size() <= ROW_CELLS_MAX
-                    && key.levels.stream().allMatch(BlockLabels::isStorable);
+        Table(Resolution resolution) {
+            this.resolution = resolution;
+        }
+
+        /** The last counted chunk can exceed the limits. */
+        boolean hasRoom() {
+            return rows.size() < StoredLabelRows.ROWS_MAX
+                    && cells < StoredLabelRows.CELLS_MAX
+                    && longestRow < ROW_CELLS_MAX;
+        }
+
+        void add(int ordinal, Map<Key, RowCounts> chunk) {
+            countedChunks.set(ordinal);
+            chunk.forEach(
+                    (key, minutes) -> {
+                        Key stored =
+                                resolution == Resolution.WHOLE ? new Key(key.set, List.of()) : key;
+                        RowCounts row = rows.computeIfAbsent(stored, _ -> new RowCounts());
+                        cells -= row.size();
+                        row.addAll(minutes, resolution);
+                        cells += row.size();
+                        longestRow = Math.max(longestRow, row.size());
+                    });
         }
     }
 
@@ -116,7 +147,7 @@ public final class BlockLabels implements AutoCloseable {
     private long chargedBytes;
 
     public BlockLabels() {
-        for (Resolution each : Resolution.values()) tables.put(each, new Table());
+        for (Resolution each : Resolution.values()) tables.put(each, new Table(each));
     }
 
     /** A reader of the rows would remove colour codes. */
@@ -129,32 +160,41 @@ public final class BlockLabels implements AutoCloseable {
         segment.readForMaintenance(
                 () -> {
                     for (SegmentChunk chunk : segment.index()) {
-                        if (tables.isEmpty()) return;
-                        count(chunk).forEach(this::add);
+                        if (hasRoom()) add(firstSequences.size(), count(chunk));
                         firstSequences.add(chunk.firstSequence());
                         updateCharge();
                     }
                 });
     }
 
-    private void add(Key key, RowCounts minutes) {
-        if (!key.set.isPushed()
-                || key.set.hasField(PushedLabels.METADATA)
-                || listedChunks > LISTED_CHUNKS_MAX) tables.clear();
-        if (chunksOfSet.computeIfAbsent(key.set, _ -> new ChunkList()).add(firstSequences.size()))
-            listedChunks++;
-        for (Resolution resolution : Resolution.values()) {
-            Table table = tables.get(resolution);
-            Key row = resolution == Resolution.WHOLE ? new Key(key.set, List.of()) : key;
-            if (table != null && !table.add(row, minutes, resolution)) tables.remove(resolution);
+    /** The section {@code WHOLE} has the fewest rows and cells, so the others stop with it. */
+    private boolean hasRoom() {
+        return listedChunks < LISTED_CHUNKS_MAX
+                && Objects.requireNonNull(tables.get(Resolution.WHOLE)).hasRoom();
+    }
+
+    private void add(int ordinal, Map<Key, RowCounts> chunk) {
+        if (chunk.isEmpty() || !chunk.keySet().stream().allMatch(Key::hasStorableSet)) return;
+        for (Key key : chunk.keySet()) {
+            if (chunksOfSet.computeIfAbsent(key.set, _ -> new ChunkList()).add(ordinal))
+                listedChunks++;
+        }
+        boolean storesLevels = chunk.keySet().stream().allMatch(Key::hasStorableLevels);
+        for (Table table : tables.values()) {
+            if (table.resolution == Resolution.WHOLE || (storesLevels && table.hasRoom()))
+                table.add(ordinal, chunk);
         }
     }
 
-    /** The levels come from the code that queries use, so a scan cannot disagree with them. */
+    /**
+     * Returns no counts if no event has pushed labels. The levels come from the code that queries
+     * use, so a scan cannot disagree with them.
+     */
     private Map<Key, RowCounts> count(SegmentChunk chunk) {
         var counts = new LinkedHashMap<Key, RowCounts>();
-        var decoder = new ChunkDecoder(chunk);
         try (ChunkReader reader = chunk.open()) {
+            if (!reader.fieldNames().contains(PushedLabels.LABELS)) return counts;
+            var decoder = new ChunkDecoder(chunk);
             Function<LogEvent, List<String>> levels = LogQl.levelReader(reader);
             decoder.forEachEvent(
                     (_, event) ->
@@ -168,7 +208,7 @@ public final class BlockLabels implements AutoCloseable {
         return counts;
     }
 
-    /** Returns a section, or no bytes if the block cannot have it. */
+    /** Returns a section, or no bytes if it counts no chunk. */
     public ByteSink encode(Resolution resolution) {
         var out = new ByteSink();
         Table table = tables.get(resolution);
@@ -181,7 +221,8 @@ public final class BlockLabels implements AutoCloseable {
         var event = new LogEvent();
         for (int row = 0; row < keys.size(); row++)
             encoder.add(row + 1L, keys.get(row).toEvent(event).setTime(0));
-        ByteSink lists = resolution == Resolution.WHOLE ? encodeLists(keys) : new ByteSink();
+        ByteSink lists =
+                resolution == Resolution.WHOLE ? encodeLists(keys) : encodeUncounted(table);
         var content = new ByteSink();
         content.writeVarint(lists.size());
         content.write(lists.array(), 0, lists.size());
@@ -196,14 +237,25 @@ public final class BlockLabels implements AutoCloseable {
         return out;
     }
 
-    private ByteSink encodeLists(List<Key> keys) {
+    private ByteSink encodeUncounted(Table table) {
+        return encodeChunks(ordinal -> !table.countedChunks.get(ordinal));
+    }
+
+    private ByteSink encodeChunks(IntPredicate isNamed) {
+        long[] sequences =
+                IntStream.range(0, firstSequences.size())
+                        .filter(isNamed)
+                        .mapToLong(firstSequences::get)
+                        .toArray();
         var out = new ByteSink();
-        out.writeVarint(firstSequences.size());
-        PackedLongs.write(
-                firstSequences.stream().mapToLong(Long::longValue).toArray(),
-                0,
-                firstSequences.size(),
-                out);
+        if (sequences.length == 0) return out;
+        out.writeVarint(sequences.length);
+        PackedLongs.write(sequences, 0, sequences.length, out);
+        return out;
+    }
+
+    private ByteSink encodeLists(List<Key> keys) {
+        ByteSink out = encodeChunks(_ -> true);
         for (Key key : keys) {
             ChunkList list = Objects.requireNonNull(chunksOfSet.get(key.set));
             out.writeVarint(list.count);
@@ -228,36 +280,58 @@ public final class BlockLabels implements AutoCloseable {
         updateCharge();
     }
 
-    /** Reads a section. Throws {@link CorruptSegmentException} if it is corrupt. */
-    public static LabelRows read(String name, ByteCursor section, Resolution resolution) {
+    /**
+     * Reads a section. Throws {@link CorruptSegmentException} if it is corrupt.
+     *
+     * @param escapes the same instance for each read of this section
+     */
+    public static BlockIndex.LabelSection read(
+            String name, ByteCursor section, Resolution resolution, EscapeMarker.Cache escapes) {
         ByteCursor in = decompress(name, section);
-        in.skip(in.readVarint());
-        return new StoredLabelRows(name, in, resolution, new EscapeMarker.Cache());
+        int listsOffset = in.skip(in.readVarint());
+        ChunkCandidates uncounted =
+                readChunks(new ByteCursor(in.array(), listsOffset), in.position(), new BitSet());
+        return new BlockIndex.LabelSection(
+                new StoredLabelRows(name, in, resolution, escapes), uncounted);
     }
 
     /**
-     * Reads the section {@code WHOLE}, and returns the first sequence numbers of the chunks that
-     * have a selected label set.
+     * Reads the section {@code WHOLE}, and returns the chunks that can have a selected label set.
      *
+     * @param escapes the same instance for each read of this section
      * @param selector returns the matching rows of {@link LabelRows#sets}
      */
-    public static long[] findChunks(
-            String name, ByteCursor section, Function<EventChunk, BitSet> selector) {
+    public static ChunkCandidates findChunks(
+            String name,
+            ByteCursor section,
+            EscapeMarker.Cache escapes,
+            Function<EventChunk, BitSet> selector) {
         ByteCursor in = decompress(name, section);
         var lists = new ByteCursor(in.array(), in.skip(in.readVarint()));
-        BitSet rows =
-                selector.apply(
-                        new StoredLabelRows(name, in, Resolution.WHOLE, new EscapeMarker.Cache())
-                                .sets());
+        int listsEnd = in.position();
+        var rows = new StoredLabelRows(name, in, Resolution.WHOLE, escapes);
+        return readChunks(lists, listsEnd, selector.apply(rows.sets()));
+    }
+
+    /** Returns the chunks of the given rows, and the uncounted chunks. */
+    private static ChunkCandidates readChunks(ByteCursor lists, int listsEnd, BitSet rows) {
+        if (lists.position() == listsEnd) return ChunkCandidates.NONE;
         long[] sequences = PackedLongs.readLongs(lists, lists.readVarint());
         var chunks = new BitSet();
-        for (int row = 0; row < rows.length(); row++) {
+        var uncounted = new BitSet();
+        uncounted.set(0, sequences.length);
+        for (int row = 0; lists.position() < listsEnd; row++) {
             for (int left = lists.readVarint(), ordinal = 0; left > 0; left--) {
                 ordinal += lists.readVarint();
+                uncounted.clear(ordinal);
                 if (rows.get(row)) chunks.set(ordinal);
             }
         }
-        return chunks.stream().mapToLong(ordinal -> sequences[ordinal]).sorted().toArray();
+        chunks.or(uncounted);
+        if (chunks.isEmpty()) return ChunkCandidates.NONE;
+        return new ChunkCandidates.ByLabels(
+                chunks.stream().mapToLong(ordinal -> sequences[ordinal]).sorted().toArray(),
+                uncounted.isEmpty());
     }
 
     private static ByteCursor decompress(String name, ByteCursor section) {
