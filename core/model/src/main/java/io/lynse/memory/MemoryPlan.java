@@ -117,10 +117,11 @@ public record MemoryPlan(long heapBytes, long machineBytes, int cores) {
             case FILTER_CACHE -> Allowance.upTo(heap / 20);
             case FILTER_CODE_CACHE -> Allowance.upTo(heap / 8);
             case EMBEDDING_CACHE -> Allowance.upTo(Math.min(heap / 64, 64 * MIB));
-            case SEGMENT_INDEX_CACHE, REMOTE_READ_AHEAD -> Allowance.upTo(heap / 32);
+            case SEGMENT_INDEX_CACHE, REMOTE_READ_AHEAD, REMOTE_FRAME_CACHE ->
+                    Allowance.upTo(heap / 32);
             case CHUNK_DIRECTORY_CACHE, CHUNK_INDEX_CACHE -> Allowance.upTo(heap / 64);
             case SEGMENT_COUNT_CACHE -> Allowance.upTo(heap / 16);
-            case REMOTE_FRAME_CACHE -> Allowance.upTo(heap / 128);
+            case REMOTE_SUMMARY_CACHE -> Allowance.upTo(heap / 128);
 
             case OFF_HEAP_WRITE_REQUESTS ->
                     new Allowance(machine / 32, offHeapHeadroom, machine / 4);

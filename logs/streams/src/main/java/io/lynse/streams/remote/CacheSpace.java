@@ -43,7 +43,7 @@ final class CacheSpace {
 
     /** Applies to each kind of file, and bounds their heap. */
     private static final long FILES_MAX =
-            MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_FRAME_CACHE) / FILE_HEAP_BYTES;
+            MemoryPlan.ofThisProcess().bytesMax(MemoryUse.REMOTE_SUMMARY_CACHE) / FILE_HEAP_BYTES;
 
     /** Files in the order of their eviction. */
     private static final class Tier {

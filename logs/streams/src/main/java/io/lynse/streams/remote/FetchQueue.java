@@ -1,6 +1,7 @@
 package io.lynse.streams.remote;
 
 import io.lynse.error.LynseException;
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.query.source.ScanWait;
 import io.lynse.streams.segment.ByteRange;
@@ -27,8 +28,8 @@ import java.util.function.Supplier;
  * that need the same bytes share a request. Thread-safe.
  *
  * <p>Read-ahead starts only within the budget of bytes. A request that a reader waits for starts
- * regardless, so no query waits for the memory of another. Without budget, its response goes only
- * to the waiting readers and to the disk cache.
+ * regardless, so no query waits for the memory of another. Without budget, its response goes to an
+ * evictable cache, because a response has several chunks and the disk cache may refuse it.
  *
  * <p>Queries take turns. Requests for data leave a quarter of the budget to those for indexes, so
  * scans do not delay lookups.
@@ -45,7 +46,10 @@ final class FetchQueue {
         private final ByteRange range;
         private final Request request;
 
-        /** Null once the fetch is dropped, so that a lease retains no unbudgeted bytes. */
+        /**
+         * Null once the fetch is dropped or has succeeded without budget, so that a lease retains
+         * no unbudgeted bytes.
+         */
         private @Nullable CompletableFuture<RangeBuffer> response = new CompletableFuture<>();
 
         private int leases = 1;
@@ -62,6 +66,7 @@ final class FetchQueue {
     private final Executor threads;
     private final int runningMax;
     private final MemoryAccount memory;
+    private final LruCache<Fetch, RangeBuffer> unbudgeted;
     private final Map<Object, List<Fetch>> byObject = new HashMap<>();
     private final SequencedSet<Fetch> awaited = new LinkedHashSet<>();
 
@@ -70,16 +75,25 @@ final class FetchQueue {
 
     private int running;
 
-    FetchQueue(Executor threads, int runningMax, MemoryAccount memory) {
+    FetchQueue(
+            Executor threads,
+            int runningMax,
+            MemoryAccount memory,
+            LruCache<Fetch, RangeBuffer> unbudgeted) {
         this.threads = threads;
         this.runningMax = runningMax;
         this.memory = memory;
+        this.unbudgeted = unbudgeted;
     }
 
     /** Returns a fetch that includes the range, or null. The caller must {@link #release} it. */
     synchronized @Nullable Fetch join(Object object, ByteRange wanted) {
+        return join(object, wanted, fetch -> responseOf(fetch) != null);
+    }
+
+    private @Nullable Fetch join(Object object, ByteRange wanted, Predicate<Fetch> isUsable) {
         for (Fetch fetch : byObject.getOrDefault(object, List.of())) {
-            if (!fetch.range.contains(wanted)) continue;
+            if (!fetch.range.contains(wanted) || !isUsable.test(fetch)) continue;
             fetch.leases++;
             return fetch;
         }
@@ -88,7 +102,8 @@ final class FetchQueue {
 
     /** Queues a request, unless another includes its range. The caller must {@link #release} it. */
     synchronized Fetch add(Object object, Request request) {
-        Fetch fetch = join(object, request.range);
+        // An unbudgeted response could be evicted before the caller reads it.
+        Fetch fetch = join(object, request.range, each -> each.response != null);
         if (fetch != null) return fetch;
         fetch = new Fetch(object, request);
         byObject.computeIfAbsent(object, _ -> new ArrayList<>()).add(fetch);
@@ -97,7 +112,7 @@ final class FetchQueue {
         return fetch;
     }
 
-    /** Waits for the response. Returns null if the fetch was dropped before this call. */
+    /** Waits for the response. Returns null if the fetch was dropped or evicted earlier. */
     @Nullable RangeBuffer await(Fetch fetch) {
         Future<RangeBuffer> response = expedite(fetch);
         return response == null ? null : await(fetch, response);
@@ -133,8 +148,14 @@ final class FetchQueue {
         }
     }
 
+    private @Nullable Future<RangeBuffer> responseOf(Fetch fetch) {
+        if (fetch.response != null) return fetch.response;
+        RangeBuffer cached = unbudgeted.get(fetch);
+        return cached == null ? null : CompletableFuture.completedFuture(cached);
+    }
+
     private synchronized @Nullable Future<RangeBuffer> expedite(Fetch fetch) {
-        Future<RangeBuffer> response = fetch.response;
+        Future<RangeBuffer> response = responseOf(fetch);
         if (removeQueued(fetch)) {
             awaited.add(fetch);
             dispatch();
@@ -166,6 +187,7 @@ final class FetchQueue {
         dequeue(fetch);
         unlist(fetch.object, fetch::equals);
         if (fetch.isBudgeted) memory.release(fetch.range.bytes());
+        else unbudgeted.remove(fetch);
         fetch.isBudgeted = false;
         fetch.response = null;
     }
@@ -232,18 +254,26 @@ final class FetchQueue {
         try {
             bytes = fetch.request.download.get();
         } catch (RuntimeException | Error failure) {
-            onEnded(fetch, /* failed= */ true);
+            onEnded(fetch, null);
             response.completeExceptionally(failure);
             return;
         }
-        onEnded(fetch, /* failed= */ false);
+        onEnded(fetch, bytes);
         response.complete(bytes);
     }
 
-    private synchronized void onEnded(Fetch fetch, boolean failed) {
+    /**
+     * @param bytes null after a failure
+     */
+    private synchronized void onEnded(Fetch fetch, @Nullable RangeBuffer bytes) {
         running--;
         fetch.isRunning = false;
-        if (fetch.leases == 0 || !(failed || fetch.isBudgeted)) drop(fetch);
+        if (fetch.leases == 0) {
+            drop(fetch);
+        } else if (bytes != null && !fetch.isBudgeted) {
+            fetch.response = null;
+            unbudgeted.put(fetch, bytes, fetch.range.bytes());
+        }
         dispatch();
     }
 }

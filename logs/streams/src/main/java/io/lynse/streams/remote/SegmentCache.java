@@ -2,6 +2,7 @@ package io.lynse.streams.remote;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.memory.LruCache;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
@@ -110,7 +111,8 @@ public final class SegmentCache implements DiskBudget.Cache, AutoCloseable {
                 new FetchQueue(
                         threads,
                         PARALLEL_RANGES,
-                        MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD));
+                        MemoryPool.ofThisProcess().open(MemoryUse.REMOTE_READ_AHEAD),
+                        new LruCache<>(MemoryUse.REMOTE_FRAME_CACHE));
         this.directory = directory;
         cleaned = store == null;
     }
