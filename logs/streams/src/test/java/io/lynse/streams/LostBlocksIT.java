@@ -7,6 +7,11 @@ import io.lynse.model.request.Deadline;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
+import io.lynse.streams.block.StreamView;
+import io.lynse.streams.segment.ByteRange;
+import io.lynse.streams.segment.LocalSegmentInput;
+import io.lynse.streams.segment.SegmentIndex;
+import io.lynse.streams.segment.SegmentObject;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Queries over remote blocks, some of which the store has lost. */
@@ -103,11 +109,31 @@ class LostBlocksIT {
     void allMissingAndCorruptBlocksAreNamed() throws IOException {
         for (Path object : objects.subList(0, 3)) Files.delete(object);
         byte[] bytes = Files.readAllBytes(objects.get(3));
-        // A query verifies only the frames that it reads. The chunk index stays intact.
-        for (int at = 0; at < bytes.length / 2; at++) bytes[at] ^= 1;
+        bytes[middleOfColumn(3)] ^= 1;
         Files.write(objects.get(3), bytes);
 
         assertThat(skipped(runPartial(SCAN))).isEqualTo(objects.subList(0, 4));
         assertThat(rows.getFirst()).containsEntry("count", (long) BLOCK_EVENTS);
+    }
+
+    /** A query verifies only the frames that it reads. */
+    private int middleOfColumn(int block) {
+        try (StreamView view = stream.node.dataset().view();
+                var input = new LocalSegmentInput(objects.get(block))) {
+            SegmentObject object =
+                    view.blocksByStream()
+                            .firstEntry()
+                            .getValue()
+                            .get(block)
+                            .remote()
+                            .getFirst()
+                            .object();
+            ByteRange values =
+                    SegmentIndex.read(input, object.description())
+                            .layout(0, input)
+                            .rangesOf(Set.of("n"))
+                            .getFirst();
+            return (int) values.offset() + values.bytes() / 2;
+        }
     }
 }

@@ -237,12 +237,25 @@ class RangedReadsIT {
         for (int chunk = 5; chunk < CHUNKS; chunk += BLOCK_CHUNKS) assertFinds(chunk);
 
         assertThat(stream.stats().filterFetches()).isEqualTo(4);
-        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes * 3 / 4);
+        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes / 4);
         assertThat(indexes()).isEqualTo(files);
         stream.restart(RemoteStream.CACHE_BYTES);
         assertFinds(CHUNK);
         assertThat(stream.stats().filterFetches()).isZero();
         assertThat(stream.store.gets).as("with the recorded escapes").hasSize(1);
+    }
+
+    @Test
+    void aCountWithoutIndexesFetchesOnlyTheIndexesAndItsColumn() throws IOException {
+        stream.node.resources.cache.evict(Long.MAX_VALUE);
+
+        assertThat(stream.run("search status=s1 | stats count")).hasSize(1);
+
+        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes / 5);
+        assertThat(stream.store.gets)
+                .as("the tails, and each chunk's directory, filters and column")
+                .hasSizeLessThanOrEqualTo(2 * BLOCKS + 3 * CHUNKS);
+        assertThat(indexes()).hasSize(BLOCKS);
     }
 
     @Test
@@ -274,6 +287,8 @@ class RangedReadsIT {
         assertFinds(CHUNKS - 1);
 
         assertThat(indexes()).containsAll(kept);
+        assertSendsNoRequest(() -> assertThat(stream.run(query, Duration.ofMinutes(5))).isEmpty());
+        assertThat(stream.stats().downloadedBytes()).isLessThan(storedBytes / 4);
         assertThat(stream.stats().indexBytes()).isLessThanOrEqualTo(cacheBytes / 2);
         assertThat(stream.stats().bytes()).isLessThanOrEqualTo(cacheBytes);
         assertThat(stream.stats().evictions()).isPositive();

@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -69,8 +70,22 @@ class RemoteRangesIT {
                 .toList();
     }
 
+    private static void assertReadsOneChunk(
+            Server node, int idPages, Callable<List<String>> query, String... lines)
+            throws Exception {
+        long requests = node.metric("lynse_segment_cache_requests_total");
+        long bytes = node.metric("lynse_segment_cache_downloaded_bytes_total");
+
+        assertThat(query.call()).containsExactlyInAnyOrder(lines);
+
+        assertThat(node.metric("lynse_segment_cache_requests_total") - requests)
+                .isBetween(1L, idPages + 1L);
+        assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total") - bytes)
+                .isBetween(1L, node.metric("lynse_stream_stored_bytes") / 4);
+    }
+
     @Test
-    void aLookupReadsOneChunkAndTheOtherRoutesFindEveryEvent() throws IOException {
+    void aLookupReadsOneChunkAndTheOtherRoutesFindEveryEvent() throws Exception {
         Map<String, ?> settings =
                 Map.of(
                         "lynse.store.directory", directory.resolve("store").toString(),
@@ -89,22 +104,25 @@ class RemoteRangesIT {
                                             && files("node", ".seg").isEmpty());
             assertThat(node.metric("lynse_segment_cache_index_bytes")).isPositive();
 
+            int blocks = files("store", ".sum").size();
             String lookup = "search id=" + ids.get(TARGET);
-            assertThat(events.query(lookup).json().at("/data/events/0/_raw").asString())
-                    .isEqualTo(line(TARGET));
-            assertThat(node.metric("lynse_segment_cache_requests_total"))
-                    .as("a page of ids for each block, and the chunk")
-                    .isBetween(1L, files("store", ".sum").size() + 1L);
-            assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total"))
-                    .isBetween(1L, node.metric("lynse_stream_stored_bytes") / 4);
+            assertReadsOneChunk(
+                    node,
+                    blocks,
+                    () -> events.query(lookup).json().at("/data/events").findValuesAsString("_raw"),
+                    line(TARGET));
 
-            assertThat(logQl(node, "{index=\"app\"} |= `" + ids.get(7) + "`", 0, EVENTS))
-                    .containsExactly(line(7));
-            assertThat(logQl(node, "{index=\"app\"}", 30_000, 30_002))
-                    .containsExactlyInAnyOrder(line(30_000), line(30_001));
-            assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total"))
-                    .as("three chunks")
-                    .isLessThan(node.metric("lynse_stream_stored_bytes") * 2 / 3);
+            assertReadsOneChunk(
+                    node,
+                    blocks,
+                    () -> logQl(node, "{index=\"app\"} |= `" + ids.get(7) + "`", 0, EVENTS),
+                    line(7));
+            assertReadsOneChunk(
+                    node,
+                    0,
+                    () -> logQl(node, "{index=\"app\"}", 30_000, 30_002),
+                    line(30_000),
+                    line(30_001));
             assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, EVENTS));
         }
     }

@@ -166,9 +166,10 @@ class DiskBudgetE2E {
                                 .filter(field -> field.path("name").asString().equals("host"))
                                 .map(field -> field.path("total_count").asLong()))
                 .containsExactly(count);
-        assertThat(total(api, "lynse_segment_cache_misses_total")).isZero();
         assertThat(total(api, "lynse_segment_cache_index_bytes")).isPositive();
-        assertThat(total(api, "lynse_segment_cache_downloaded_bytes_total")).isLessThan(MIB);
+        assertThat(total(api, "lynse_segment_cache_downloaded_bytes_total"))
+                .as("less than the random bytes of one block")
+                .isLessThan(700_000);
     }
 
     private static JsonNode data(Api api, String route) throws IOException {
