@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.logql.LogQl;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StreamView;
 import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.remote.RemoteObject;
 import io.lynse.streams.remote.SegmentCache;
@@ -112,6 +116,51 @@ class BlockSummariesIT {
                     .hasSize(BLOCKS + 1);
             restartCold();
         }
+    }
+
+    @Test
+    void theTotalOfAPartialQueryExcludesALostSegmentThatItsSummaryLists() throws IOException {
+        load();
+        try (StreamView view = stream.node.dataset().view()) {
+            for (List<EventBlock> blocks : view.blocksByStream().values())
+                stream.store.delete(blocks.get(1).remote().getFirst().object().key());
+        }
+
+        QueryOutcome outcome =
+                firstPage(new LogQuery("from main", Long.MIN_VALUE, Long.MAX_VALUE, true));
+
+        assertThat(outcome.total()).isEqualTo((BLOCKS - 1L) * EVENTS);
+        assertThat(outcome.skippedBlocks()).hasSize(1);
+    }
+
+    @Test
+    void scannedExcludesThePrunedAndCachedEventsOutsideTheRange() throws IOException {
+        load();
+        long second = 1_000_000_000;
+        for (String search :
+                List.of('"' + id(-1) + '"', "user=absent", "user=absent | stats count")) {
+            for (long events : List.of(100, 200)) {
+                var query =
+                        new LogQuery("from main | search " + search, 0, events * second - 1, false);
+                assertThat(firstPage(query).scanned()).as(search).isBetween(events, events + 2);
+            }
+        }
+        for (long start : List.of(100, 8000)) {
+            long scanned =
+                    new LogQl(stream.queries())
+                            .range(
+                                    "sum(count_over_time({index=`main`} [100s]))",
+                                    start * second,
+                                    8000 * second,
+                                    100 * second,
+                                    Deadline.after(Duration.ofMinutes(5)))
+                            .scanned();
+            assertThat(scanned).isBetween(8100 - start, 8101 - start);
+        }
+    }
+
+    private QueryOutcome firstPage(LogQuery query) {
+        return stream.queries().run(query, 0, 10, _ -> {}, Deadline.after(Duration.ofMinutes(5)));
     }
 
     @Test

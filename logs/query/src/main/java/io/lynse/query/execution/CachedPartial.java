@@ -63,8 +63,8 @@ final class CachedPartial {
         return maxTimeNanos;
     }
 
-    long scanned() {
-        return scanned;
+    long scanned(EventRange range) {
+        return range.estimate(scanned, minTimeNanos, maxTimeNanos);
     }
 
     long heapBytes() {

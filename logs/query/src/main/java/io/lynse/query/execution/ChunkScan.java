@@ -169,7 +169,7 @@ final class ChunkScan<W> {
 
     private void collectLeaf(Visit visit, ChunkTree.Leaf leaf) {
         if (!visit.candidates.includesSegment(leaf.extent())) {
-            visitor.onPruned(visit.stream, leaf, leaf.extent().events());
+            visitor.onPruned(visit.stream, leaf, times -> times.estimate(leaf.extent()));
             visitor.onLeafDone(visit.stream, leaf);
             finish(visit);
             return;
@@ -225,7 +225,7 @@ final class ChunkScan<W> {
     private void descend(Visit visit) {
         var block = (ChunkTree.Block) visit.node;
         if (visit.candidates.equals(ChunkCandidates.NONE) && range.contains(block.extent()))
-            visitor.onPruned(visit.stream, block, block.extent().events());
+            visitor.onPruned(visit.stream, block, times -> times.estimate(block.extent()));
         else add(visit.stream, block.children().get(), visit);
         if (visit.unfinished.get() == 0) finishedBlocks.add(visit);
     }
@@ -250,7 +250,7 @@ final class ChunkScan<W> {
         }
         pruning.pruneRemote(
                 remote,
-                visitor.readsLabelTables(),
+                visitor,
                 workers,
                 () ->
                         workers.forEach(
@@ -261,7 +261,7 @@ final class ChunkScan<W> {
         long pruned = 0;
         for (LeafPruning.Listing each : remote) {
             events += each.leaf.extent().events();
-            pruned += each.prunedEvents;
+            pruned += each.prunedEvents(EventRange.ALL);
         }
         window.onLeavesOpened(leaves.size() - remoteLeaves, remoteLeaves, 2 * pruned > events);
         leaves.clear();
@@ -273,8 +273,7 @@ final class ChunkScan<W> {
 
     private List<ScanTask<W>> plan(W worker, Visit visit, LeafPruning.Listing listing) {
         if (!listing.leaf.isRemote()) pruning.pruneLocal(listing);
-        if (listing.prunedEvents > 0)
-            visitor.onPruned(visit.stream, listing.leaf, listing.prunedEvents);
+        visitor.onPruned(visit.stream, listing.leaf, listing::prunedEvents);
         var tasks = new ArrayList<ScanTask<W>>();
         for (ScanTask<W> task : visitor.plan(worker, visit.stream, listing.leaf, listing.chunks))
             tasks.add(new ScanTask<>(task.chunks(), task.action().andThen(_ -> onTaskDone(visit))));

@@ -19,6 +19,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Finds the next events that a deletion selects on one replica. It reads the streams in the order
@@ -195,8 +196,9 @@ final class DeletionScan {
         }
 
         @Override
-        public synchronized void onPruned(String stream, ChunkTree node, long events) {
-            pruned.merge(node.extent().firstSequence(), events, Long::sum);
+        public synchronized void onPruned(
+                String stream, ChunkTree node, ToLongFunction<EventRange> events) {
+            pruned.merge(node.extent().firstSequence(), events.applyAsLong(range), Long::sum);
         }
 
         void countPruned(long lastSequence) {

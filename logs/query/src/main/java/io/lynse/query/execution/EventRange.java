@@ -69,6 +69,36 @@ record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long
         return chunk.firstSequence() > afterSequence && chunk.lastSequence() <= lastSequence;
     }
 
+    /**
+     * Returns how many unread events are within the times of this range, if they are evenly spread.
+     * Rounds up, because zero means that the range has no events.
+     */
+    long estimate(long events, long minNanos, long maxNanos) {
+        EventRange overlap = between(minNanos, maxNanos);
+        if (overlap.minTimeNanos > overlap.maxTimeNanos) return 0;
+        return (long)
+                Math.ceil(
+                        events
+                                * (length(overlap.minTimeNanos, overlap.maxTimeNanos)
+                                        / length(minNanos, maxNanos)));
+    }
+
+    long estimate(ChunkTree.Extent extent) {
+        return estimate(extent.events(), extent.minTimeNanos(), extent.maxTimeNanos());
+    }
+
+    long estimate(List<EventChunk> chunks) {
+        long events = 0;
+        for (EventChunk chunk : chunks)
+            events += estimate(chunk.size(), chunk.minTimeNanos(), chunk.maxTimeNanos());
+        return events;
+    }
+
+    private static double length(long minNanos, long maxNanos) {
+        long unsigned = maxNanos - minNanos;
+        return 1.0 + unsigned + (unsigned < 0 ? 0x1p64 : 0);
+    }
+
     /** Returns the size of the result of {@link #rows}. */
     int count(EventChunk chunk, BitSet rows) {
         return contains(chunk) ? chunk.size() : rows.cardinality();

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A scan that reads only the events for which the {@link PartialResultCache} has no result. It
@@ -186,8 +187,9 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
     }
 
     @Override
-    public final void onPruned(String stream, ChunkTree node, long events) {
-        partOf(node).addScanned(events);
+    public final void onPruned(String stream, ChunkTree node, ToLongFunction<EventRange> events) {
+        Part part = partOf(node);
+        part.addScanned(events.applyAsLong(part.unread));
     }
 
     @Override
@@ -286,7 +288,7 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
 
         private void add(CachedPartial cached, EventRange range) {
             add(cached.encoded(), range);
-            addScanned(cached.scanned());
+            addScanned(cached.scanned(range));
         }
 
         private void add(byte[] encoded, EventRange range) {
@@ -298,8 +300,7 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
         private void finish() {
             Objects.requireNonNull(parent);
             Objects.requireNonNull(key);
-            // A pruned chunk at the end of a cached result is counted again when the result is
-            // extended.
+            // The estimates for the parts of a chunk can add up to more than its events.
             long events = Math.min(scanned.get(), key.extent().events());
             parent.addScanned(events);
             while (idleTables.size() > 1) add(drain(idleTables.pop()), covered);

@@ -31,7 +31,7 @@ final class LeafPruning {
         final ChunkTree.Leaf leaf;
         private final ChunkCandidates candidates;
         List<EventChunk> chunks = List.of();
-        long prunedEvents;
+        private List<EventChunk> listed = List.of();
 
         Listing(String stream, ChunkTree.Leaf leaf, ChunkCandidates candidates) {
             this.stream = stream;
@@ -43,9 +43,11 @@ final class LeafPruning {
             return candidates instanceof ChunkCandidates.ByLabels found && found.isExact();
         }
 
+        long prunedEvents(EventRange range) {
+            return range.estimate(listed) - range.estimate(chunks);
+        }
+
         private Listing retain(List<EventChunk> kept) {
-            for (EventChunk chunk : chunks) prunedEvents += chunk.size();
-            for (EventChunk chunk : kept) prunedEvents -= chunk.size();
             chunks = kept;
             return this;
         }
@@ -88,15 +90,15 @@ final class LeafPruning {
      * @param then runs after the pruning, while the label tables are still buffered
      */
     void pruneRemote(
-            List<Listing> listings,
-            boolean readsLabelTables,
-            ScanWorkers<?> workers,
-            Runnable then) {
+            List<Listing> listings, ScanVisitor<?> visitor, ScanWorkers<?> workers, Runnable then) {
         workers.forEachStarted(listings, this::startListing);
+        if (visitor.verifiesSegments())
+            workers.forEachStarted(listings, each -> each.prefetch(new RemoteChunks.Part.Tail()));
         var tables = new ArrayList<Pending<?>>();
         try {
             for (Listing each : listings)
-                if (readsLabelTables || (labels.isSelective() && !each.isPrunedByLabels()))
+                if (visitor.readsLabelTables()
+                        || (labels.isSelective() && !each.isPrunedByLabels()))
                     tables.add(each.prefetch(new RemoteChunks.Part.LabelTable()));
             if (!selection.keepsAll()) {
                 workers.forEach(listings, (_, each) -> pruneByIndex(pruneByLabels(each)));
@@ -123,6 +125,7 @@ final class LeafPruning {
                                                                     chunk.firstSequence()
                                                                             <= range.lastSequence())
                                                     .toList();
+                            listing.listed = listing.chunks;
                             return listing.candidates.equals(ChunkCandidates.ALL)
                                     ? listing
                                     : listing.removeIf(

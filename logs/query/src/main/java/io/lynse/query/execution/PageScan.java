@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Finds one page of rows on a shard. The first pass selects positions, and reads only the columns
@@ -108,6 +109,11 @@ final class PageScan implements ScanVisitor<PageScan> {
         return mayStopEarly() && matches.get() > 0;
     }
 
+    @Override
+    public boolean verifiesSegments() {
+        return allowsPartial && after == null && selection.keepsAll() && matches.get() < countMax;
+    }
+
     /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
     @Override
     public int compare(Extent left, Extent right) {
@@ -134,8 +140,8 @@ final class PageScan implements ScanVisitor<PageScan> {
     }
 
     @Override
-    public void onPruned(String stream, ChunkTree node, long events) {
-        if (after == null) scanned.addAndGet(events);
+    public void onPruned(String stream, ChunkTree node, ToLongFunction<EventRange> events) {
+        if (after == null) scanned.addAndGet(events.applyAsLong(range));
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The query's side of a {@link ChunkScan}. A method runs on the request's thread while no other
@@ -56,6 +57,11 @@ interface ScanVisitor<W> {
         return false;
     }
 
+    /** Returns whether a lost segment must fail the scan, even if no task reads it. */
+    default boolean verifiesSegments() {
+        return false;
+    }
+
     /** Returns the fields that tasks are expected to read, or null for all. */
     default @Nullable Set<String> columns() {
         return null;
@@ -64,8 +70,10 @@ interface ScanVisitor<W> {
     /**
      * Reports events of a block or a leaf that cannot match. Runs on the scan threads, before the
      * leaf's plan.
+     *
+     * @param events estimates their number within a range
      */
-    void onPruned(String stream, ChunkTree node, long events);
+    void onPruned(String stream, ChunkTree node, ToLongFunction<EventRange> events);
 
     /**
      * Returns the tasks for a leaf. Runs on the scan threads.

@@ -11,6 +11,12 @@ import java.util.function.Predicate;
 public interface RemoteChunks {
     /** What to fetch for some chunks. */
     sealed interface Part {
+        /**
+         * The end of the segment, if a summary has listed its chunks. The wait fails if the segment
+         * is lost.
+         */
+        record Tail() implements Part {}
+
         record LabelTable() implements Part {}
 
         /** The directories, if the chunks are large enough to read them in parts. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -166,7 +167,7 @@ class ChunkScanTest {
         }
 
         @Override
-        public void onPruned(String stream, ChunkTree node, long events) {}
+        public void onPruned(String stream, ChunkTree node, ToLongFunction<EventRange> events) {}
 
         @Override
         public List<ScanTask<Object>> plan(

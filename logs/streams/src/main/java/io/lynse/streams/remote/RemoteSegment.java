@@ -147,6 +147,13 @@ public final class RemoteSegment {
         return new ByteRange(remote.bytes - bytes, bytes);
     }
 
+    /**
+     * Reads the segment's own chunk index, unless a listing does that. Returns whether it was read.
+     */
+    Pending<Boolean> verifyTail() {
+        return indexCopy == null ? () -> false : startTail().map(_ -> true);
+    }
+
     private Pending<SegmentIndex> startTail() {
         return remote.start(
                 List.of(tail()), indexKind(), input -> readIndex(input, tail().offset()));

@@ -50,6 +50,7 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
         readsColumns = part instanceof Part.Columns;
         IntStream numbers = chunks.stream().mapToInt(SegmentIndex::numberOf);
         return switch (part) {
+            case Part.Tail _ -> segment.verifyTail();
             case Part.LabelTable _ ->
                     object.prefetch(
                             index.labels().bytes() == 0 ? List.of() : List.of(index.labels()),
