@@ -249,30 +249,43 @@ public final class BucketReader {
     }
 
     /**
-     * Like {@link #manifest}, but falls back to the copy in a restore plan or a backup. A sweep
-     * keeps a backup's files, but not the objects of its manifests, and an import stores none.
+     * Returns a manifest for a restore. If the manifest or one of its block lists is lost, falls
+     * back to the copy in a restore plan or a backup. A sweep keeps a backup's files, but not the
+     * objects of its manifests, and an import stores none.
      */
     public StoredManifest manifestOrCopy(String key) {
+        StoredManifest stored;
         try {
-            return manifest(key);
+            stored = manifest(key).withoutReadLists();
         } catch (ObjectStoreException failed) {
             if (!failed.isLostObject()) throw failed;
-            var holders = new ArrayList<Supplier<Optional<StoredBackup>>>();
-            for (String cluster : clusterIds()) {
-                holders.add(() -> restorePlan(cluster).map(StoredRestorePlan::source));
-            }
-            if (BucketLayout.parse(key).orElse(null) instanceof ManifestKey parsed) {
-                for (String name : backupNames(parsed.cluster())) {
-                    holders.add(() -> backup(parsed.cluster(), name));
-                }
-            }
-            return holders.stream()
-                    .flatMap(holder -> ifReadable(holder).stream())
-                    .flatMap(holder -> holder.manifests().stream())
-                    .filter(each -> each.key().equals(key))
-                    .findFirst()
-                    .orElseThrow(() -> failed);
+            return findCopy(key).orElseThrow(() -> failed);
         }
+        if (stored.unreadLists().isEmpty()) return stored;
+        return findCopy(key).filter(copy -> copy.unreadLists().isEmpty()).orElse(stored);
+    }
+
+    /** Returns a copy of a manifest, preferably one that contains all blocks. */
+    private Optional<StoredManifest> findCopy(String key) {
+        var holders = new ArrayList<Supplier<Optional<StoredBackup>>>();
+        for (String cluster : clusterIds()) {
+            holders.add(() -> restorePlan(cluster).map(StoredRestorePlan::source));
+        }
+        if (BucketLayout.parse(key).orElse(null) instanceof ManifestKey parsed) {
+            for (String name : backupNames(parsed.cluster())) {
+                holders.add(() -> backup(parsed.cluster(), name));
+            }
+        }
+        StoredManifest incomplete = null;
+        for (Supplier<Optional<StoredBackup>> holder : holders) {
+            for (StoredManifest copy :
+                    ifReadable(holder).map(StoredBackup::manifests).orElse(List.of())) {
+                if (!copy.key().equals(key)) continue;
+                if (copy.unreadLists().isEmpty()) return Optional.of(copy);
+                incomplete = copy;
+            }
+        }
+        return Optional.ofNullable(incomplete);
     }
 
     private static <T> Optional<T> ifReadable(Supplier<Optional<T>> read) {

@@ -20,7 +20,8 @@ import java.util.Optional;
  *
  * @param created stored in milliseconds
  * @param image null for a standalone node
- * @param manifests at most one per group. A group that has never uploaded has none.
+ * @param manifests at most one per group. A group that has never uploaded has none. The backup
+ *     omits the block lists that have been read, so that their loss does not affect it.
  */
 public record StoredBackup(
         String cluster,
@@ -32,7 +33,7 @@ public record StoredBackup(
     public StoredBackup {
         BucketLayout.requireBackupName(name);
         created = Instant.ofEpochMilli(created.toEpochMilli());
-        manifests = List.copyOf(manifests);
+        manifests = manifests.stream().map(StoredManifest::withoutReadLists).toList();
         if (manifests.stream().map(StoredManifest::group).distinct().count() < manifests.size()) {
             throw new IllegalArgumentException(
                     "the backup " + name + " has two manifests for one group");

@@ -259,6 +259,26 @@ public record StoredManifest(
                 unread);
     }
 
+    /** Returns the manifest without the lists whose blocks it contains. */
+    StoredManifest withoutReadLists() {
+        List<ManifestFile> needed =
+                files.stream()
+                        .filter(each -> !each.file().isBlockList() || unreadLists.contains(each))
+                        .toList();
+        return new StoredManifest(
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                completeUntil,
+                lastSequence,
+                needed,
+                blocks,
+                compressed,
+                unreadLists);
+    }
+
     /**
      * Checks that {@link #blocks} and {@link #objects} are complete.
      *
@@ -274,8 +294,7 @@ public record StoredManifest(
                         + unreadLists.getFirst().key()
                         + " is missing or corrupt. Put an intact copy back, or wait until the"
                         + " primary has stored a new list; sweeps resume one grace period after"
-                        + " that. If the manifest is that of an abandoned restore, delete the"
-                        + " prefix of that restore",
+                        + " that",
                 null);
     }
 

@@ -137,8 +137,12 @@ class BlockListsIT {
 
         sweep();
         assertThat(bucket().resolve(kept.key())).doesNotExist();
-        assertThat(reader().manifestOrCopy(kept.key())).isEqualTo(kept);
-        assertThat(kept.objects()).allSatisfy(reader()::verify);
+        StoredManifest copy = reader().manifestOrCopy(kept.key());
+        assertThat(copy.blocks()).isEqualTo(kept.blocks());
+        assertThat(copy.files())
+                .isEqualTo(
+                        kept.files().stream().filter(each -> !each.file().isBlockList()).toList());
+        assertThat(copy.objects()).allSatisfy(reader()::verify);
 
         new BackupCatalog(store()).delete(kept.cluster(), "kept");
         sweep();
