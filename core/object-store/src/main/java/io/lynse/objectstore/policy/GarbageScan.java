@@ -90,7 +90,7 @@ public final class GarbageScan {
         pinBackupsAndRestores();
         select(
                 BucketLayout.groupPrefix(cluster, dropped.group()),
-                isDropped.and((_, info) -> !policy.isPinned(info)),
+                isDropped.and((key, info) -> !policy.isPinned(key, info)),
                 batches);
     }
 
@@ -193,11 +193,23 @@ public final class GarbageScan {
     }
 
     private void pinDependency(StoredRestorePlan plan, StoredManifest manifest) {
-        // A source of this cluster references none of its objects, and may have no primary left to
-        // replace a lost list.
-        if (!manifest.unreadLists().isEmpty()
-                && reader.withSources(cluster).contains(plan.cluster())) return;
-        policy.pin(manifest);
+        policy.pinKnownObjects(manifest);
+        if (manifest.unreadLists().isEmpty()) return;
+        // An abandoned restore has no primary to replace a lost list. Any block of this cluster in
+        // that
+        // list came from the plan's manifest.
+        plan.source()
+                .manifest(manifest.group())
+                .filter(source -> !isAncestor(source.cluster()))
+                .ifPresent(source -> policy.pinBlocksUpTo(source.group(), source.lastSequence()));
+    }
+
+    /**
+     * Returns whether this cluster descends from another, which then references none of its
+     * objects.
+     */
+    private boolean isAncestor(String other) {
+        return !other.equals(cluster) && reader.withSources(cluster).contains(other);
     }
 
     private void charge(long bytes) {

@@ -44,6 +44,7 @@ final class SweepPolicy {
     private final LongConsumer memory;
     private final ReferencedKeys referenced;
     private final Map<ShardGroupId, List<RootState>> proofs = new HashMap<>();
+    private final Map<ShardGroupId, Long> pinnedSequences = new HashMap<>();
     private long imageHorizon;
 
     /**
@@ -71,11 +72,24 @@ final class SweepPolicy {
     /** Keeps the objects of a manifest, such as that of a backup or a restored cluster. */
     void pin(StoredManifest manifest) {
         manifest.requireAllBlocks();
+        pinKnownObjects(manifest);
+    }
+
+    /** Like {@link #pin}, but the caller must keep the blocks of any unread list. */
+    void pinKnownObjects(StoredManifest manifest) {
         manifest.objects().forEach(object -> referenced.add(object.key()));
     }
 
-    boolean isPinned(ObjectInfo info) {
-        return referenced.mayContain(info.key());
+    /** Keeps every object of the group's blocks that start at or before a sequence number. */
+    void pinBlocksUpTo(ShardGroupId group, long sequence) {
+        pinnedSequences.merge(group, sequence, Math::max);
+    }
+
+    boolean isPinned(BucketKey key, ObjectInfo info) {
+        return referenced.mayContain(info.key())
+                || (key instanceof BlockKey block
+                        && block.firstSequence()
+                                <= pinnedSequences.getOrDefault(block.group(), -1L));
     }
 
     /** Adds an image of the cluster. Other objects have no effect. */
@@ -98,7 +112,7 @@ final class SweepPolicy {
         // A manifest that arrived late is deleted at any age, because its files are garbage.
         return obsolete
                 && (key instanceof ManifestKey
-                        || (info.modified().isBefore(cutoff) && !isPinned(info)));
+                        || (info.modified().isBefore(cutoff) && !isPinned(key, info)));
     }
 
     /** Returns whether no retained or future manifest references the object, unless a root does. */

@@ -20,6 +20,8 @@ import io.lynse.objectstore.store.ObjectStoreException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,19 +78,63 @@ class GarbageScanTest {
     }
 
     @Test
-    void aLostBlockListOfAnotherClusterStopsTheScanUnlessThatClusterIsAnAncestor() {
-        var plan = new StoredRestorePlan("other", Instant.EPOCH, backup("first"));
-        store.put(plan.key(), plan.encode());
-        UploadPlan upload =
-                UploadPlan.start("other", GROUP, EPOCH)
-                        .next(List.of(BlockList.of(List.of()).file()), PackPolicy.NO_PACKS);
-        String list = upload.missing().getFirst().key();
-        publish(upload.omitting(Set.of(list)).manifest(new Lsn(1), Instant.EPOCH, 9, List.of()));
-        assertThatThrownBy(this::garbage).hasMessageContaining(list);
+    void aLostBlockListOfItsOwnHorizonStopsTheScan() {
+        StoredManifest horizon = withLostList("source", 9);
+        store.delete(manifest("source", 2, false).key());
+        publish(horizon);
 
-        var own = new StoredRestorePlan("source", Instant.EPOCH, backup("other"));
-        store.put(own.key(), own.encode());
+        assertThatThrownBy(this::garbage)
+                .hasMessageContaining(horizon.unreadLists().getFirst().key());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoreThatLacksABlockListKeepsOnlyTheBlocksThatPrecedeIt(boolean hasUploaded) {
+        String later = BucketLayout.blockSegment("source", GROUP, EPOCH, 2, 1);
+        store.put(later, new byte[1]);
+        store.put(BucketLayout.blockSummary(BLOCK), new byte[1]);
+        restore("abandoned", withLostList("source", 1));
+        if (hasUploaded) publish(withLostList("abandoned", 9));
+
+        assertThat(garbage()).containsExactly(later);
+
+        var dropped = new ArrayList<ObjectInfo>();
+        GarbageScan.findDropped(
+                store,
+                new DroppedData(
+                        "source", GROUP, EPOCH, Instant.EPOCH, new Lsn(2), 9, Set.of(), Set.of()),
+                Set.of(),
+                dropped::addAll);
+        assertThat(dropped).extracting(ObjectInfo::key).containsExactly(later);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "other"})
+    void aLostBlockListOfASiblingOrAnAncestorKeepsNothing(String parent) {
+        restore("other", withLostList("first", 9));
+        publish(withLostList("other", 9));
+        // The cluster "first" could be an import of this cluster's directories.
+        assertThat(garbage()).isEmpty();
+
+        restore("source", withLostList(parent, 9));
         assertThat(garbage()).containsExactly(BLOCK);
+    }
+
+    private void restore(String cluster, StoredManifest from) {
+        var plan =
+                new StoredRestorePlan(
+                        cluster,
+                        Instant.EPOCH,
+                        new StoredBackup(from.cluster(), "b", Instant.EPOCH, null, List.of(from)));
+        store.put(plan.key(), plan.encode());
+    }
+
+    private static StoredManifest withLostList(String cluster, long lastSequence) {
+        UploadPlan upload =
+                UploadPlan.start(cluster, GROUP, EPOCH)
+                        .next(List.of(BlockList.of(List.of()).file()), PackPolicy.NO_PACKS);
+        return upload.omitting(Set.of(upload.missing().getFirst().key()))
+                .manifest(new Lsn(1), Instant.EPOCH, lastSequence, List.of());
     }
 
     private List<String> garbage() {
