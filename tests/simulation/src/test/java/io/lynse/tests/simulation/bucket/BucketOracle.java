@@ -54,6 +54,7 @@ final class BucketOracle implements SimBucket.BucketListener {
     private final Map<String, Set<String>> references = new LinkedHashMap<>();
     // Blocks that the store has lost, and expired blocks that a rollback has brought back.
     private final Set<String> excusedKeys = new HashSet<>();
+    private final Map<String, List<ManifestBlock>> lostLists = new HashMap<>();
     long manifests;
     long backups;
     long inheritedFiles;
@@ -74,6 +75,28 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     void onLoss(String key) {
         excusedKeys.add(key);
+    }
+
+    /** Records the blocks of a list that the store is about to lose. They must still be kept. */
+    void beforeLoss(ManifestFile list) {
+        simulation.reader.readBlockLists(
+                List.of(list), blocks -> lostLists.put(list.key(), blocks));
+        onLoss(list.key());
+    }
+
+    Set<String> lostListKeys() {
+        return lostLists.keySet();
+    }
+
+    private StoredManifest withAllBlocks(StoredManifest manifest) {
+        var blocks = new ArrayList<ManifestBlock>();
+        for (ManifestFile list : manifest.unreadLists()) {
+            List<ManifestBlock> listed = lostLists.get(list.key());
+            if (listed == null)
+                throw new Violation(RESTORABLE, manifest.key() + " lacks " + list.key());
+            blocks.addAll(listed);
+        }
+        return manifest.withListedBlocks(blocks, List.of());
     }
 
     void onCloneManifest(StoredManifest manifest) {
@@ -103,7 +126,8 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     private void checkRestorePoint(BucketGroup group) {
         StoredManifest current =
-                simulation.reader.restorePoint(group.cluster, group.id).orElseThrow();
+                withAllBlocks(
+                        simulation.reader.restorePoint(group.cluster, group.id).orElseThrow());
         StoredManifest previous = restorePoints.put(group, current);
         if (current.equals(previous)) return;
         if (cloneManifests.contains(current)) throw new Violation(NO_CLONE, current.key());
@@ -200,7 +224,7 @@ final class BucketOracle implements SimBucket.BucketListener {
 
     /** Reads all objects of a manifest, and returns the committed state that they contain. */
     GroupContents restore(StoredManifest manifest) {
-        return restore(manifest, RESTORABLE);
+        return restore(withAllBlocks(manifest), RESTORABLE);
     }
 
     private GroupContents restore(StoredManifest manifest, String invariant) {
@@ -209,6 +233,7 @@ final class BucketOracle implements SimBucket.BucketListener {
         var lostBlocks = new HashSet<Long>();
         try {
             for (ManifestFile file : manifest.files()) {
+                if (file.file().isBlockList()) continue;
                 List<Long> numbers =
                         read(file.key())
                                 .subList(

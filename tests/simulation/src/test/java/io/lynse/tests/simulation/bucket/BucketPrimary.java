@@ -2,8 +2,10 @@ package io.lynse.tests.simulation.bucket;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.objectstore.layout.BlockList;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
 import io.lynse.objectstore.policy.EpochHandover;
 import io.lynse.objectstore.policy.UploadPlan;
@@ -14,7 +16,9 @@ import io.lynse.tests.simulation.bucket.GroupContents.SimBlock;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The checkpoint and block uploads of one primary. The primary does not notice its deposition. */
@@ -24,6 +28,8 @@ final class BucketPrimary {
     private final RandomSource random;
     private final int member;
     private final Set<Long> uploadedBlocks = new HashSet<>();
+    // The block lists of the current attempt.
+    private final Map<CheckpointFileInfo, BlockList> lists = new LinkedHashMap<>();
     private UploadPlan plan;
     private GroupContents applied;
     private long publishedId = -1;
@@ -95,7 +101,13 @@ final class BucketPrimary {
     }
 
     private void startAttempt(GroupContents checkpoint) {
-        plan = plan.next(checkpoint.checkpointFiles(), GroupContents.PACKS);
+        lists.clear();
+        if (simulation.isFinalized())
+            checkpoint.blockLists().forEach(list -> lists.put(list.file(), list));
+        var files = new ArrayList<>(checkpoint.checkpointFiles());
+        files.addAll(lists.keySet());
+        // Only injected losses are repaired, so that a repair cannot hide a wrong deletion.
+        plan = plan.lost(simulation.oracle.lostListKeys()).next(files, GroupContents.PACKS);
         uploadNextObject(checkpoint);
     }
 
@@ -106,9 +118,10 @@ final class BucketPrimary {
             return;
         }
         PlannedObject object = missing.getFirst();
+        BlockList list = lists.get(object.files().getFirst());
         put(
                 object.key(),
-                checkpoint.content(object),
+                list == null ? checkpoint.content(object) : list.content().toByteArray(),
                 this::uploadCheckpoint,
                 () -> {
                     plan = plan.uploaded(Set.of(object.key()));
@@ -122,7 +135,9 @@ final class BucketPrimary {
                         new Lsn(checkpoint.lsn()),
                         simulation.bucket.now(),
                         checkpoint.lastSequence(),
-                        checkpoint.manifestBlocks());
+                        checkpoint.manifestBlocks().stream()
+                                .filter(block -> lists.isEmpty() || block.isLocal())
+                                .toList());
         if (simulation.bug.isFenced(own, simulation.store)
                 || !simulation.bug.publishes(own, simulation.store)) {
             later(this::uploadCheckpoint);

@@ -8,6 +8,8 @@ import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
 import io.lynse.objectstore.layout.StoredRestorePlan;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -26,8 +28,8 @@ import java.util.function.Function;
 /**
  * One run: a cluster of two groups or a standalone node, and often a successor that is restored
  * from it or from one of its backups while it keeps running. An operator starts clones, and the
- * store loses blocks. Faults are followed by an idle period, in which uploads and sweeps must catch
- * up.
+ * store loses blocks. Every third seed finalizes the upgrade, and then uploads and loses block
+ * lists. Faults are followed by an idle period, in which uploads and sweeps must catch up.
  */
 public final class BucketSimulation {
     static final long GRACE = 5 * World.SECOND;
@@ -51,6 +53,7 @@ public final class BucketSimulation {
     private final RandomSource random;
     final BucketClone clone;
     private final RandomSource mistakes;
+    private final long finalizedFrom;
     private long lastId;
     private long quietFrom = Long.MAX_VALUE;
     long drills;
@@ -71,6 +74,7 @@ public final class BucketSimulation {
                         : List.of(new ShardGroupId("g0"), new ShardGroupId("g/1"));
         oracle = new BucketOracle(this);
         mistakes = world.randomSource("mistakes");
+        finalizedFrom = seed % 3 == 2 ? mistakes.between(0, 2 * GRACE) : Long.MAX_VALUE;
         startCluster(ORIGINAL, _ -> GroupContents.EMPTY);
         clone = new BucketClone(this, groups.getFirst());
     }
@@ -103,6 +107,7 @@ public final class BucketSimulation {
         clone.renew();
         repeat(20 * World.SECOND, clone::copy);
         if (mistakes.chance(0.5)) repeat(20 * World.SECOND, this::loseBlock);
+        if (finalizedFrom < FAULTS_END) repeat(20 * World.SECOND, this::loseBlockList);
         if (random.chance(0.7)) {
             long start = random.between(GRACE, 4 * GRACE);
             boolean drill = mistakes.chance(0.6);
@@ -131,6 +136,10 @@ public final class BucketSimulation {
 
     private boolean isQuiet(String cluster) {
         return cluster.equals(ORIGINAL) && world.now() >= quietFrom;
+    }
+
+    boolean isFinalized() {
+        return world.now() >= finalizedFrom;
     }
 
     boolean hasFaults() {
@@ -178,6 +187,18 @@ public final class BucketSimulation {
         bucket.remove(key);
     }
 
+    private void loseBlockList() {
+        BucketGroup group = pick(groups);
+        List<ManifestFile> lists =
+                reader.restorePoint(group.cluster, group.id)
+                        .map(StoredManifest::blockLists)
+                        .orElse(List.of());
+        if (lists.isEmpty()) return;
+        ManifestFile list = pick(lists);
+        oracle.beforeLoss(list);
+        bucket.remove(list.key());
+    }
+
     private void storeImage() {
         if (groupIds.contains(BucketLayout.STANDALONE_GROUP)) return;
         var image =
@@ -203,7 +224,9 @@ public final class BucketSimulation {
     /** Stores a backup. Its delay and the delay of its PUT add up to less than the grace period. */
     private void createBackup() {
         StoredBackup state = latestState(pick(clusters)).orElse(null);
-        if (state == null) return;
+        if (state == null
+                || state.manifests().stream().anyMatch(each -> !each.unreadLists().isEmpty()))
+            return;
         var backup =
                 new StoredBackup(
                         state.cluster(),

@@ -61,6 +61,7 @@ class BucketSimulationPropertyTest {
         totals.merge("drills", run.drills, Long::sum);
         totals.merge("clones", run.clone.starts, Long::sum);
         totals.merge("lost blocks", run.lostBlocks, Long::sum);
+        totals.merge("lost block lists", (long) run.oracle.lostListKeys().size(), Long::sum);
         totals.merge("late writes", run.bucket.lateWrites, Long::sum);
         totals.merge("deleted objects", run.bucket.deletions, Long::sum);
     }

@@ -1,5 +1,7 @@
 package io.lynse.tests.simulation.bucket;
 
+import io.lynse.objectstore.layout.BlockList;
+import io.lynse.objectstore.layout.BlockPages;
 import io.lynse.objectstore.layout.StoredManifest.CheckpointFileInfo;
 import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
 import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
@@ -25,10 +27,11 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
     static final GroupContents EMPTY = new GroupContents(0, 0, 0, List.of());
     static final String CATALOG = "catalog";
     static final String STREAMS = "collections/9/";
-    static final PackPolicy PACKS =
-            new PackPolicy(
-                    file -> file.path().startsWith(STREAMS) ? FileKind.EVENTS : FileKind.ROWS);
+    static final PackPolicy PACKS = new PackPolicy(GroupContents::kind);
     private static final int BLOCK_EVENTS = 4;
+
+    /** The number of segments that a block counts as, so that a page has two or three blocks. */
+    private static final int BLOCK_WEIGHT = 400;
 
     /**
      * @param segments empty while the block is local
@@ -114,6 +117,20 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
         return blocks.stream()
                 .map(block -> new ManifestBlock("logs", block.firstSequence(), block.segments()))
                 .toList();
+    }
+
+    /** Returns the lists of the blocks in the store. */
+    List<BlockList> blockLists() {
+        List<ManifestBlock> remote =
+                manifestBlocks().stream().filter(block -> !block.isLocal()).toList();
+        return BlockPages.divide(remote, ManifestBlock::firstSequence, _ -> BLOCK_WEIGHT).stream()
+                .map(BlockList::of)
+                .toList();
+    }
+
+    private static FileKind kind(CheckpointFileInfo file) {
+        if (file.isBlockList()) return FileKind.SEPARATE;
+        return file.path().startsWith(STREAMS) ? FileKind.EVENTS : FileKind.ROWS;
     }
 
     List<Long> events() {

@@ -2,6 +2,7 @@ package io.lynse.tests.simulation.bucket;
 
 import com.google.protobuf.ByteString;
 
+import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 final class SimBucket {
     private static final int PAGE_KEYS = 16;
 
-    private record SimObject(ObjectInfo info, ByteString content) {}
+    private record SimObject(ObjectInfo info, ByteString content, boolean hasBlockLists) {}
 
     /** Receives every change at the moment when it takes effect. */
     interface BucketListener {
@@ -76,7 +77,10 @@ final class SimBucket {
     void putNow(String key, byte[] content) {
         world.trace(key.hashCode(), () -> "PUT " + key);
         var info = new ObjectInfo(key, content.length, now());
-        var stored = new SimObject(info, ByteString.copyFrom(content));
+        boolean hasBlockLists =
+                key.contains("/manifests/")
+                        && !StoredManifest.decode(content, key).blockLists().isEmpty();
+        var stored = new SimObject(info, ByteString.copyFrom(content), hasBlockLists);
         SimObject old = objects.put(key, stored);
         if (old != null && !old.content().equals(stored.content())) {
             throw new Violation("no object is overwritten", key);
@@ -124,11 +128,15 @@ final class SimBucket {
         return new ObjectStore() {
             @Override
             public InputStream get(String key, long offset) {
-                beforeRequest.run();
+                // Block lists are read on several threads, which must not advance the world. Their
+                // delay
+                // therefore follows the read of their manifest.
+                if (!key.contains("-block-lists-")) beforeRequest.run();
                 SimObject object = objects.get(key);
                 if (object == null) {
                     throw new ObjectStoreException(StoreFailure.MISSING, key + " is missing", null);
                 }
+                if (object.hasBlockLists()) beforeRequest.run();
                 return object.content().substring((int) offset).newInput();
             }
 

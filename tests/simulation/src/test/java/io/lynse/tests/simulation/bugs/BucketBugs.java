@@ -14,6 +14,8 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.tests.simulation.bucket.BucketBug;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +43,9 @@ final class BucketBugs {
                     own.completeUntil(),
                     own.lastSequence(),
                     own.files(),
-                    own.blocks());
+                    own.blocks(),
+                    own.compressed(),
+                    own.unreadLists());
         }
     }
 
@@ -153,6 +157,25 @@ final class BucketBugs {
         @Override
         public boolean isFenced(StoredManifest own, ObjectStore store) {
             return false;
+        }
+    }
+
+    /** A sweep treats a lost block list as empty. */
+    static final class SweepIgnoresLostList extends BucketBug {
+        @Override
+        public List<ObjectInfo> garbage(
+                ObjectStore store, String cluster, Instant now, Duration grace) {
+            var lenient =
+                    new ForwardingObjectStore(store) {
+                        @Override
+                        public InputStream get(String key, long offset) {
+                            if (!key.contains("/manifests/")) return super.get(key, offset);
+                            StoredManifest read = new BucketReader(store).manifest(key);
+                            return new ByteArrayInputStream(
+                                    read.withListedBlocks(List.of(), List.of()).encode());
+                        }
+                    };
+            return super.garbage(lenient, cluster, now, grace);
         }
     }
 }

@@ -126,6 +126,7 @@ final class PlantedBugs {
         ALL.put("lostObjectStopsUploads", BucketBugs.LostObjectStopsUploads::new);
         ALL.put("inheritDuringUpload", BucketBugs.InheritDuringUpload::new);
         ALL.put("publishDespiteClaim", BucketBugs.PublishDespiteClaim::new);
+        ALL.put("sweepIgnoresLostList", BucketBugs.SweepIgnoresLostList::new);
         ALL.put("sourceNotSealed", ReshardBugs.SourceNotSealed::new);
         ALL.put("noDrain", ReshardBugs.NoDrain::new);
         ALL.put("accessNotFenced", ReshardBugs.AccessNotFenced::new);

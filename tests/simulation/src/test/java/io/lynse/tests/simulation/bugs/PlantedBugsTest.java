@@ -157,12 +157,16 @@ class PlantedBugsTest {
                             "drillSupersedesSource",
                             43,
                             "a restore of the newest state ignores no history"),
-                    arguments("cloneKeepsClaim", 14, "no clone replaces a restore point"),
+                    arguments("cloneKeepsClaim", 8, "no clone replaces a restore point"),
                     arguments("lostObjectStopsUploads", 1, "uploads and sweeps catch up"),
                     arguments(
                             "inheritDuringUpload", 739, "a dropped file is never referenced again"),
                     arguments(
                             "publishDespiteClaim", 12, "a dropped file is never referenced again"),
+                    arguments(
+                            "sweepIgnoresLostList",
+                            44,
+                            "a retained manifest restores to a committed state"),
                     arguments("sourceNotSealed", 1, "no write is lost"),
                     arguments("noDrain", 1, "the checksums of both generations match"),
                     arguments("accessNotFenced", 27, "no write is lost"),
