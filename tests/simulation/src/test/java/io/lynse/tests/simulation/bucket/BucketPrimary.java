@@ -169,17 +169,18 @@ final class BucketPrimary {
     }
 
     /**
-     * Uploads a block as two segments and a summary, and then appends the entry that records them.
+     * Uploads a block as two segments and any summary, and then appends the entry that records
+     * them.
      */
     private void uploadNextSegment(SimBlock block, List<ManifestSegment> segments) {
-        if (segments.size() == 2) {
+        if (segments.size() == 2 && simulation.hasBlockSummaries()) {
             // Each attempt has a new summary id.
             long id = simulation.nextId();
             uploadBlockObject(
                     block, segments, BucketLayout.blockSummary(segmentKey(block, id)), List.of(id));
             return;
         }
-        if (segments.size() == 3) {
+        if (segments.size() >= 2) {
             uploadedBlocks.add(block.identity());
             if (simulation.bug.deletesBeforeCommit()) group.deleteLocalFiles(member, block);
             group.append(

@@ -107,7 +107,7 @@ public final class BucketSimulation {
         clone.renew();
         repeat(20 * World.SECOND, clone::copy);
         if (mistakes.chance(0.5)) repeat(20 * World.SECOND, this::loseBlock);
-        if (finalizedFrom < FAULTS_END) repeat(20 * World.SECOND, this::loseBlockList);
+        if (hasBlockSummaries()) repeat(20 * World.SECOND, this::loseBlockList);
         if (random.chance(0.7)) {
             long start = random.between(GRACE, 4 * GRACE);
             boolean drill = mistakes.chance(0.6);
@@ -136,6 +136,11 @@ public final class BucketSimulation {
 
     private boolean isQuiet(String cluster) {
         return cluster.equals(ORIGINAL) && world.now() >= quietFrom;
+    }
+
+    /** Returns whether this run has block summaries, and block lists after its finalization. */
+    boolean hasBlockSummaries() {
+        return finalizedFrom < FAULTS_END;
     }
 
     boolean isFinalized() {
