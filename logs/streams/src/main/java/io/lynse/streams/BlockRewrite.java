@@ -57,7 +57,8 @@ public final class BlockRewrite {
      * @return the entry that replaces the block's objects
      */
     public RecordRemoteBlock run(ObjectStore store, LongFunction<String> keyOf) throws IOException {
-        try (var summary = new SummaryUpload(directory, withSummary)) {
+        long summaryId = ThreadLocalRandom.current().nextLong();
+        try (var summary = new SummaryUpload(directory, summaryId, withSummary)) {
             List<SegmentObject> objects = rewriteSegments(store, keyOf, summary);
             var remote =
                     new StreamOperation.RecordRemote(

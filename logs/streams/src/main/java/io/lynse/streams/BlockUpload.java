@@ -19,9 +19,12 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
 
 /** A sealed block whose flushes and merges are done. It retains no file until it runs. */
@@ -29,7 +32,25 @@ public final class BlockUpload {
     /** The uploaded objects of the block in progress, which a retry does not upload again. */
     public static final class Progress {
         private final Set<String> segmentKeys = new HashSet<>();
+        private List<String> blockKeys = List.of();
+
+        /** Equal segments give equal bytes, so all attempts share one key. */
+        private long summaryId;
+
+        /** Whether the summary is stored, or cannot be built. */
+        private boolean summaryDone;
+
         private @Nullable SummaryObject summary;
+
+        /** Forgets the objects that do not belong to a block with these segments. */
+        private void retainOnly(List<String> keys) {
+            if (keys.equals(blockKeys)) return;
+            blockKeys = keys;
+            segmentKeys.retainAll(keys);
+            summaryId = ThreadLocalRandom.current().nextLong();
+            summaryDone = false;
+            summary = null;
+        }
     }
 
     private final StreamDirectory directory;
@@ -67,8 +88,7 @@ public final class BlockUpload {
             if (retained.size() < block.segments().size()) return null;
             List<String> keys = retained.stream().map(each -> key(keyOf, each)).toList();
             Set<String> stored = progress.segmentKeys;
-            if (!stored.equals(Set.copyOf(keys))) progress.summary = null;
-            stored.retainAll(keys);
+            progress.retainOnly(keys);
             var objects = new ArrayList<SegmentObject>();
             for (StoredSegment segment : retained) {
                 String key = keys.get(objects.size());
@@ -76,10 +96,16 @@ public final class BlockUpload {
                 stored.add(key);
                 objects.add(new SegmentObject(key, segment.description()));
             }
-            if (progress.summary == null) {
-                try (var summary = new SummaryUpload(directory, withSummary)) {
+            if (withSummary && !progress.summaryDone) {
+                try (var summary = new SummaryUpload(directory, progress.summaryId, true)) {
                     retained.forEach(summary::add);
                     progress.summary = summary.finish(store, keyOf);
+                    progress.summaryDone = true;
+                } catch (ObjectStoreException failure) {
+                    // Keeping the file through an outage would delay erasures. Instead, a retry
+                    // tests the store with a segment before it builds the summary again.
+                    stored.remove(smallest(objects).key());
+                    throw failure;
                 }
             }
             return StreamEntries.encode(
@@ -90,6 +116,11 @@ public final class BlockUpload {
         } finally {
             retained.forEach(StoredSegment::release);
         }
+    }
+
+    private static SegmentObject smallest(List<SegmentObject> objects) {
+        return Collections.min(
+                objects, Comparator.comparingLong(each -> each.description().bytes()));
     }
 
     static String key(LongFunction<String> keyOf, StoredSegment segment) {

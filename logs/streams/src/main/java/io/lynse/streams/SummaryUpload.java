@@ -14,7 +14,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
 
 /**
@@ -26,18 +25,22 @@ final class SummaryUpload implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SummaryUpload.class);
 
     private final StreamDirectory directory;
-    private final long id = ThreadLocalRandom.current().nextLong();
+    private final long id;
 
     // The files are named like segments, so that an erasure waits for their deletion.
-    private final String fileName = StreamManifest.ListedSegment.fileName(id);
-    private final String scratchName = StreamManifest.ListedSegment.fileName(id + 1);
+    private final String fileName;
+    private final String scratchName;
     private @Nullable SummaryWriter writer;
 
     /**
+     * @param id a random number, which names the object and the files
      * @param enabled false until the upgrade is finalized
      */
-    SummaryUpload(StreamDirectory directory, boolean enabled) {
+    SummaryUpload(StreamDirectory directory, long id, boolean enabled) {
         this.directory = directory;
+        this.id = id;
+        fileName = StreamManifest.ListedSegment.fileName(id);
+        scratchName = StreamManifest.ListedSegment.fileName(id + 1);
         directory.retain(fileName);
         directory.retain(scratchName);
         writer = enabled ? new SummaryWriter(directory.resolve(scratchName)) : null;
@@ -66,13 +69,19 @@ final class SummaryUpload implements AutoCloseable {
             abandon(failure);
             return null;
         }
+        // A stalled store must not hold the memory of the sections.
+        closeWriter();
         BlockUpload.put(store, summary.key(), file, summary.bytes());
         return summary;
     }
 
-    private void abandon(Exception cause) {
+    private void closeWriter() {
         if (writer != null) writer.close();
         writer = null;
+    }
+
+    private void abandon(Exception cause) {
+        closeWriter();
         log.atWarn()
                 .addKeyValue("path", directory.path())
                 .setCause(cause)
@@ -81,7 +90,7 @@ final class SummaryUpload implements AutoCloseable {
 
     @Override
     public void close() {
-        if (writer != null) writer.close();
+        closeWriter();
         directory.release(fileName);
         directory.release(scratchName);
     }

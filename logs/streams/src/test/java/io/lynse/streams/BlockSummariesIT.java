@@ -1,9 +1,12 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.request.Deadline;
 import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
 import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.logql.LogQl;
@@ -305,6 +308,33 @@ class BlockSummariesIT {
     }
 
     @Test
+    void aSummaryIsNotBuiltAgainUntilTheStoreAcceptsWrites() throws IOException {
+        stream.node.dataset().enableBlockSummaries();
+        stream.appendBlock(1, List.of("n=0 request=" + id(0)));
+        TestStreams.waitUntil(() -> stream.node.dataset().readyUploads().size() == 1);
+        BlockUpload upload = stream.node.dataset().readyUploads().getFirst();
+        var progress = new BlockUpload.Progress();
+        var built = new ArrayList<String>();
+        var outage = new ObjectStoreException(StoreFailure.UNAVAILABLE, "outage", null);
+        stream.store.beforePut =
+                key -> {
+                    if (key.endsWith(".sum")) built.add(key);
+                    if (!built.isEmpty()) throw outage;
+                };
+
+        for (int attempt = 0; attempt < 3; attempt++)
+            assertThatThrownBy(() -> upload.run(stream.store, Long::toHexString, progress))
+                    .isSameAs(outage);
+        assertThat(built).hasSize(1);
+
+        stream.store.beforePut = _ -> {};
+        stream.node.submit(
+                Objects.requireNonNull(upload.run(stream.store, Long::toHexString, progress)));
+        assertThat(summaries()).isEqualTo(built);
+        assertFound(0);
+    }
+
+    @Test
     void aBlockIsUploadedAlthoughItsSummaryCannotBeWritten() throws IOException {
         stream.node.dataset().enableBlockSummaries();
         stream.appendBlock(1, List.of("n=0 request=" + id(0)));
@@ -319,13 +349,13 @@ class BlockSummariesIT {
                     return Long.toHexString(id);
                 };
 
-        stream.node.submit(
-                Objects.requireNonNull(
-                        stream.node
-                                .dataset()
-                                .readyUploads()
-                                .getFirst()
-                                .run(stream.store, occupyFileName, new BlockUpload.Progress())));
+        BlockUpload upload = stream.node.dataset().readyUploads().getFirst();
+        var progress = new BlockUpload.Progress();
+        RecordRemoteBlock entry = upload.run(stream.store, occupyFileName, progress);
+        assertThat(upload.run(stream.store, Long::toHexString, progress))
+                .as("a retry does not repeat the failed build")
+                .isEqualTo(entry);
+        stream.node.submit(Objects.requireNonNull(entry));
 
         assertThat(stream.node.dataset().hasRemoteBlocks()).isTrue();
         assertThat(summaries()).isEmpty();

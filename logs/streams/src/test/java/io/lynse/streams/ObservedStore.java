@@ -20,6 +20,7 @@ final class ObservedStore implements ObjectStore {
 
     final Queue<ObservedGet> gets = new ConcurrentLinkedQueue<>();
     volatile Consumer<ObservedGet> beforeGet = _ -> {};
+    volatile Consumer<String> beforePut = _ -> {};
 
     /** Can replace the response to a range request. */
     volatile BiFunction<ObservedGet, byte[], byte[]> onRange = (_, bytes) -> bytes;
@@ -32,6 +33,7 @@ final class ObservedStore implements ObjectStore {
 
     @Override
     public void put(String key, long bytes, ObjectContent content) {
+        beforePut.accept(key);
         store.put(key, bytes, content);
     }
 
