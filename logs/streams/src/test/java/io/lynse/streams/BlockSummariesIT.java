@@ -218,6 +218,7 @@ class BlockSummariesIT {
                 keys.get(2), new byte[(int) stream.store.list(keys.get(2)).getFirst().bytes()]);
 
         for (int block = 0; block < BLOCKS; block++) assertFound(block * EVENTS);
+        assertThat(stream.stats().failures()).isGreaterThanOrEqualTo(BLOCKS);
         assertThat(stream.run("where n >= 0 | stats count"))
                 .containsExactly(Map.of("count", (long) BLOCKS * EVENTS));
     }
