@@ -50,6 +50,8 @@ import java.util.stream.Stream;
 class FinalizeUpgradeIT {
     private static final String[] FINALIZE = {"cluster", "finalize-upgrade"};
     private static final String PENDING = "finalization pending";
+    private static final int LOG_LAYOUT_MANIFEST = 6;
+    private static final int BLOCK_SUMMARIES_MANIFEST = 7;
 
     @TempDir Path directory;
     @TempDir Path bucket;
@@ -81,9 +83,9 @@ class FinalizeUpgradeIT {
     }
 
     @Test
-    void aRestoreOfTheLogLayoutIsFinalized() throws IOException {
+    void aRestoreOfTheCurrentFormatsIsFinalized() throws IOException {
         try (Server fresh = node("a", store())) {
-            assertThat(commitsLogLayout(fresh.api())).isTrue();
+            assertThat(streamManifestVersion(fresh.api())).isEqualTo(BLOCK_SUMMARIES_MANIFEST);
             new Commands(fresh.api()).run("backup", "create", "db1");
         }
         try (Server restored = node("b", restore())) {
@@ -91,9 +93,26 @@ class FinalizeUpgradeIT {
                     .until(() -> restored.api().get("/readyz").status() == 200);
             assertThat(restored.api().metric("lynse_upgrade_finalized")).isOne();
         }
-        // With a manifest of release 0.6.0, a crash after the installation leaves these markers.
-        Files.delete(directory.resolve("b/finalized-" + FormatLevel.BLOCK_SUMMARIES.number()));
-        Files.delete(directory.resolve("b/finalized-" + FormatLevel.MANY_COLLECTIONS.number()));
+    }
+
+    @Test
+    void aNodeOfTheLogLayoutAndItsRestoreHoldTheLaterFormats() throws IOException {
+        try (Server fresh = Server.node(directory.resolve("a"))) {
+            fresh.api().call("/create_database", Map.of("database_name", "first"));
+        }
+        removeMarkersFrom(FormatLevel.MANY_COLLECTIONS);
+        try (Server upgraded = node("a", store())) {
+            assertThat(streamManifestVersion(upgraded.api())).isEqualTo(LOG_LAYOUT_MANIFEST);
+            new Commands(upgraded.api()).run("backup", "create", "db1");
+        }
+        try (Server restored = node("b", restore())) {
+            await().atMost(Server.TIMEOUT)
+                    .until(() -> restored.api().get("/readyz").status() == 200);
+            assertThat(streamManifestVersion(restored.api())).isEqualTo(LOG_LAYOUT_MANIFEST);
+            assertThat(new Commands(restored.api()).run("status"))
+                    .contains("can run: 0.6.0", PENDING);
+        }
+        // A crash after the installation leaves these markers.
         Files.delete(directory.resolve("b/finalized-" + FormatLevel.LOG_LAYOUT.number()));
         Files.write(directory.resolve("b/restoring"), new byte[0]);
         try (Server restarted = node("b", store())) {
@@ -118,9 +137,7 @@ class FinalizeUpgradeIT {
         try (Server fresh = Server.node(directory.resolve("a"))) {
             fresh.api().call("/create_database", Map.of("database_name", "first"));
         }
-        for (int level = FormatLevel.VECTOR_STORAGE.number();
-                level <= FormatLevel.CURRENT.number();
-                level++) Files.delete(directory.resolve("a/finalized-" + level));
+        removeMarkersFrom(FormatLevel.VECTOR_STORAGE);
         try (Server upgraded = node("a", store())) {
             assertThat(uploadsPacks(upgraded.api())).isTrue();
             assertThat(compressionFlags()).containsOnly(false);
@@ -226,7 +243,7 @@ class FinalizeUpgradeIT {
         assertThat(new Commands(server.api()).errorOf("erase", "db1/c", "--yes"))
                 .contains("finalize-upgrade");
         assertThat(storedOfTwoPushes(server.api(), word)).isEqualTo(2);
-        assertThat(commitsLogLayout(server.api())).as("log layout").isFalse();
+        assertThat(streamManifestVersion(server.api())).isBetween(1, LOG_LAYOUT_MANIFEST - 1);
         assertThat(compressionFlags()).containsOnly(false);
         assertThat(server.api().metric("lynse_upgrade_finalized")).isZero();
         assertThat(new Commands(server.api()).run("status")).contains(PENDING);
@@ -240,7 +257,8 @@ class FinalizeUpgradeIT {
         await().atMost(Server.TIMEOUT).until(() -> uploadsPacks(api));
         assertThat(mergesBatches(server)).isTrue();
         assertThat(storedOfTwoPushes(api, "finalized")).isOne();
-        await().atMost(Server.TIMEOUT).until(() -> commitsLogLayout(api));
+        await().atMost(Server.TIMEOUT)
+                .until(() -> streamManifestVersion(api) == BLOCK_SUMMARIES_MANIFEST);
         assertThat(compressionFlags()).containsOnly(true);
         assertThat(lynse.run("status"))
                 .contains("can run: " + FormatLevel.CURRENT.release())
@@ -264,13 +282,14 @@ class FinalizeUpgradeIT {
                 .anyMatch(StoredManifest::hasPacks);
     }
 
-    /** Pushes an event, and returns whether a backup then has a stream manifest above version 5. */
-    private boolean commitsLogLayout(Api api) throws IOException {
+    /** Pushes an event, and returns the highest version of a stream manifest in a backup. */
+    private int streamManifestVersion(Api api) throws IOException {
         String name = "logs" + ++logBackups;
         storedOfTwoPushes(api, name);
         new Commands(api).run("backup", "create", name);
         var store = new DirectoryObjectStore(bucket);
         var reader = new BucketReader(store);
+        int highest = 0;
         for (StoredManifest.ManifestFile each :
                 reader.clusterIds().stream()
                         .flatMap(reader::backupManifests)
@@ -278,10 +297,10 @@ class FinalizeUpgradeIT {
                         .toList()) {
             if (!each.file().path().contains("manifest_")) continue;
             try (var version = new DataInputStream(store.get(each.key(), 8, 4))) {
-                if (version.readInt() >= 6) return true;
+                highest = Math.max(highest, version.readInt());
             }
         }
-        return false;
+        return highest;
     }
 
     /** Returns whether each manifest and the image of the newest backup are compressed. */
@@ -323,7 +342,11 @@ class FinalizeUpgradeIT {
 
     /** Makes the directory look like one of release 0.4.0. */
     private void removeMarker() throws IOException {
-        for (int level = FormatLevel.PACKS.number(); level <= FormatLevel.CURRENT.number(); level++)
+        removeMarkersFrom(FormatLevel.PACKS);
+    }
+
+    private void removeMarkersFrom(FormatLevel first) throws IOException {
+        for (int level = first.number(); level <= FormatLevel.CURRENT.number(); level++)
             Files.delete(directory.resolve("a/finalized-" + level));
     }
 
