@@ -7,6 +7,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EscapeMarker;
 import io.lynse.query.source.EventChunk;
 import io.lynse.streams.codec.ByteSink;
+import io.lynse.streams.codec.ValueBounds;
 import io.lynse.streams.codec.WordKeys;
 
 import java.io.IOException;
@@ -55,7 +56,8 @@ public final class ChunkTexts {
     }
 
     /**
-     * Passes the texts to the consumer. It may omit runs below the given length.
+     * Passes the texts to the consumer. It may omit runs without a digit, or below the given
+     * length.
      *
      * @throws CorruptSegmentException if the chunk is corrupt
      */
@@ -73,13 +75,19 @@ public final class ChunkTexts {
     private void listValues(ChunkDecoder decoder, int lengthMin, TextConsumer consumer) {
         for (int index = 0; index < decoder.directory().fields().size(); index++) {
             ColumnDecoder column = decoder.column(index);
-            if (column.info().bounds().lengthMax() < lengthMin) continue;
+            ValueBounds bounds = column.info().bounds();
+            if (bounds.lengthMax() < lengthMin || !mayHaveDigit(bounds)) continue;
             for (int code = 1; code < column.codeCount(); code++) {
                 text.truncate(0);
                 column.appendText(code, text);
                 consumer.accept(text.array(), 0, text.size());
             }
         }
+    }
+
+    private static boolean mayHaveDigit(ValueBounds bounds) {
+        for (byte digit = '0'; digit <= '9'; digit++) if (bounds.mayHave(digit)) return true;
+        return false;
     }
 
     /** Lists whole lines instead if a run can cross the edge of a hole. */
@@ -107,6 +115,7 @@ public final class ChunkTexts {
 
     private void listEscapedRows(ChunkDecoder decoder, int lengthMin, TextConsumer consumer) {
         BitSet rows = escapedRows(decoder);
+        if (rows.isEmpty()) return;
         try (ChunkReader corrected = chunk.open()) {
             for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
                 text.truncate(0);
