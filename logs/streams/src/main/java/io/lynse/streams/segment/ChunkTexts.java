@@ -55,6 +55,11 @@ public final class ChunkTexts {
         return chunk.entry().bytes();
     }
 
+    /** Estimates the heap that {@link #forEach} needs for the frames and the decoded columns. */
+    public long heapBytes() {
+        return 2 * chunk.entry().inputBytes();
+    }
+
     /**
      * Passes the texts to the consumer. It may omit runs without a digit, or below the given
      * length.

@@ -15,6 +15,11 @@ final class BoundedKeys {
         this.limit = limit;
     }
 
+    /** Includes the copies that growing, sorting and writing the keys need. */
+    long heapBytesMax() {
+        return 4L * limit * Integer.BYTES;
+    }
+
     void add(int key) {
         if (exceeded) return;
         keys[size++] = key;

@@ -1,5 +1,6 @@
 package io.lynse.streams.summary;
 
+import io.lynse.memory.MemoryAccount;
 import io.lynse.query.source.EventChunk;
 import io.lynse.streams.codec.ByteSink;
 import io.lynse.streams.segment.ChunkTexts;
@@ -37,18 +38,27 @@ final class IdIndexWriter implements SectionWriter {
     /** A fuller page omits all chunks, because every page is padded to the longest one. */
     private static final int PAGE_ENTRIES_MAX = 8 * PAGE_ENTRIES_MEAN;
 
+    /** Raises that limit in a large block, in which a few common keys would reach it. */
+    private static final int PAGE_ENTRIES_PER_CHUNK_MAX = 16;
+
     /** The sorted keys of a chunk, by their indexes in the scratch file. */
     private record SortedRun(int chunk, long from, long to) {}
 
+    /** Estimates the heap that a chunk keeps for the merge, and for the copy of its index entry. */
+    private static final long HEAP_BYTES_PER_CHUNK = 1024;
+
     private final Path scratch;
+    private final MemoryAccount heap;
     private final List<SortedRun> runs = new ArrayList<>();
     private final BitSet omittedHex = new BitSet();
     private final BitSet omittedOther = new BitSet();
     private int chunks;
     private long keys;
+    private long chargedBytes;
 
-    IdIndexWriter(Path scratch) {
+    IdIndexWriter(Path scratch, MemoryAccount heap) {
         this.scratch = scratch;
+        this.heap = heap;
     }
 
     @Override
@@ -59,6 +69,7 @@ final class IdIndexWriter implements SectionWriter {
                 BoundedKeys hex = newKeys(chunk, texts.storedBytes() / CHUNK_BYTES_PER_HEX_KEY_MIN);
                 BoundedKeys other =
                         newKeys(chunk, texts.storedBytes() / CHUNK_BYTES_PER_OTHER_KEY_MIN);
+                chargeAtLeast(texts.heapBytes() + hex.heapBytesMax() + other.heapBytesMax());
                 texts.forEach(
                         IdKeys.WINDOW,
                         new IdKeys((key, isHex) -> (isHex ? hex : other).add(key))::add);
@@ -67,6 +78,19 @@ final class IdIndexWriter implements SectionWriter {
                 chunks++;
             }
         }
+    }
+
+    /** Never waits for memory, because an upload frees disk space. Caches are evicted instead. */
+    private void chargeAtLeast(long workingBytes) {
+        long added = Math.max(0, workingBytes + HEAP_BYTES_PER_CHUNK * chunks - chargedBytes);
+        chargedBytes += added;
+        heap.add(added);
+    }
+
+    @Override
+    public void close() {
+        heap.release(chargedBytes);
+        chargedBytes = 0;
     }
 
     private static BoundedKeys newKeys(EventChunk chunk, int limitBySize) {
@@ -118,7 +142,8 @@ final class IdIndexWriter implements SectionWriter {
         private final MemorySegment file;
         private final int pages;
         private final long[] positions = runs.stream().mapToLong(SortedRun::from).toArray();
-        private final long[] entries = new long[PAGE_ENTRIES_MAX];
+        private final long[] entries =
+                new long[Math.max(PAGE_ENTRIES_MAX, PAGE_ENTRIES_PER_CHUNK_MAX * chunks)];
 
         RunMerge(MemorySegment file, int pages) {
             this.file = file;

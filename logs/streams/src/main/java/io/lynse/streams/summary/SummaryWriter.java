@@ -1,5 +1,8 @@
 package io.lynse.streams.summary;
 
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.streams.codec.ByteSink;
 import io.lynse.streams.segment.SegmentFile;
 
@@ -10,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Writes the summary of one block to a file. Not thread-safe. */
-public final class SummaryWriter {
+public final class SummaryWriter implements AutoCloseable {
+    private static final MemoryAccount HEAP =
+            MemoryPool.ofThisProcess().open(MemoryUse.LOG_MEMTABLES);
+
     private final ByteSink chunkIndexes = new ByteSink();
     private final List<SectionWriter> writers;
 
@@ -18,7 +24,7 @@ public final class SummaryWriter {
      * @param scratch a file that does not exist yet, and that the caller deletes
      */
     public SummaryWriter(Path scratch) {
-        writers = List.of(new LabelSections(), new IdIndexWriter(scratch));
+        writers = List.of(new LabelSections(), new IdIndexWriter(scratch, HEAP));
     }
 
     /** Reads the next segment of the block. */
@@ -39,6 +45,7 @@ public final class SummaryWriter {
     }
 
     /** Releases the memory of the sections. */
+    @Override
     public void close() {
         writers.forEach(SectionWriter::close);
     }

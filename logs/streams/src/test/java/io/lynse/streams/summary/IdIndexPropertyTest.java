@@ -8,6 +8,10 @@ import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
+import io.lynse.memory.MemoryAccount;
+import io.lynse.memory.MemoryPlan;
+import io.lynse.memory.MemoryPool;
+import io.lynse.memory.MemoryUse;
 import io.lynse.query.command.Filter;
 import io.lynse.query.command.QueryParser;
 import io.lynse.query.expression.Row;
@@ -33,10 +37,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -207,6 +213,46 @@ class IdIndexPropertyTest {
     }
 
     @Test
+    void anIdInManyChunksCostsAboutOneBitPerChunk() throws IOException {
+        var random = new Random(1);
+        var chunksOfId = new LinkedHashMap<String, BitSet>();
+        for (int i = 0; i < 200; i++)
+            chunksOfId.put(hex(random, 8), BitSet.valueOf(new long[] {random.nextLong()}));
+        for (int chunk = 0; chunk < Long.SIZE; chunk++) {
+            chunksOfId.put(hex(random, 8), BitSet.valueOf(new long[] {1L << chunk}));
+            var line = new StringJoiner(" ");
+            for (var each : chunksOfId.entrySet())
+                if (each.getValue().get(chunk)) line.add(each.getKey());
+            addChunk(1, _ -> parsed(line.toString()));
+        }
+
+        Written summary = summarize();
+
+        chunksOfId.forEach((id, chunks) -> assertThat(summary.candidates(id)).isEqualTo(chunks));
+        SummaryObject.Section index =
+                Objects.requireNonNull(summary.object.find(SummarySection.IDS));
+        assertThat(index.pages() * index.pageBytes()).isLessThan(20 * chunksOfId.size());
+    }
+
+    @Test
+    void theWriterChargesTheKeysOfOneChunkUntilItIsClosed() throws IOException {
+        var random = new Random(1);
+        addChunk(4000, _ -> parsed("trace=" + hex(random, 16)));
+        var pool = new MemoryPool(MemoryPlan.ofThisProcess());
+        MemoryAccount heap = pool.open(MemoryUse.LOG_MEMTABLES);
+        var writer = new IdIndexWriter(directory.resolve("scratch"), heap);
+
+        writer.add(segments.getFirst());
+        long forOneChunk = heap.usedBytes();
+        for (int i = 0; i < 10; i++) writer.add(segments.getFirst());
+
+        assertThat(forOneChunk).isGreaterThan(4000 * 32);
+        assertThat(heap.usedBytes()).isBetween(forOneChunk, forOneChunk + 10 * 1024);
+        writer.close();
+        assertThat(heap.usedBytes()).isZero();
+    }
+
+    @Test
     void chunksWithTooManyKeysAreCandidatesForTheirKindOfId() throws IOException {
         var random = new Random(1);
         addChunk(100, _ -> parsed(hex(random, 1000)));
@@ -278,11 +324,13 @@ class IdIndexPropertyTest {
     }
 
     private Written summarize() throws IOException {
-        var writer = new SummaryWriter(directory.resolve("scratch"));
-        for (SegmentFile segment : segments) writer.add(segment);
-        Path file = directory.resolve("summary");
-        SummaryObject object = writer.finish("key", file);
-        return new Written(
-                object, new HeapSegmentInput("key", object.bytes(), 0, Files.readAllBytes(file)));
+        try (var writer = new SummaryWriter(directory.resolve("scratch"))) {
+            for (SegmentFile segment : segments) writer.add(segment);
+            Path file = directory.resolve("summary");
+            SummaryObject object = writer.finish("key", file);
+            return new Written(
+                    object,
+                    new HeapSegmentInput("key", object.bytes(), 0, Files.readAllBytes(file)));
+        }
     }
 }
