@@ -1766,6 +1766,8 @@ def make_block_summaries(servers: Servers, archive: Path) -> None:
                 for function in ("count_over_time", "bytes_over_time") for step in (600, 3600, 86_400)]
     servers.kill()
     require(34 in unflushed_entry_types(servers.folder / "node"), "the last block was flushed; run the script again")
+    for pattern in ("node/**/*.blocks", "store/**/*-block-lists-*", "store/**/*.sum"):
+        require(any(servers.folder.glob(pattern)), f"no file matches {pattern}; run the script again")
     write_archive(servers.folder, archive, {"events": 2 * per_block, "exchanges": queries})
 
 

@@ -186,6 +186,8 @@ class ReleasedLogsIT {
             throws IOException {
         assertSameData(fixture, node);
         assertThat(node.metric("lynse_segment_cache_downloaded_bytes_total")).isPositive();
+        // An unreadable summary changes no response.
+        assertThat(node.metric("lynse_segment_cache_failures_total")).isZero();
         appendEvent(node);
         assertThat(eventCount(node)).isEqualTo(recordedEventCount(fixture) + 1);
     }
