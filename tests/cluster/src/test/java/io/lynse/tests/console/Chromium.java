@@ -39,6 +39,20 @@ final class Chromium extends RemoteWebDriver {
                     "--disable-gpu",
                     "--disable-dev-shm-usage",
                     "--no-first-run",
+                    // Each page load would start a renderer process, and so would the browser's own
+                    // UI.
+                    "--disable-site-isolation-trials",
+                    "--disable-features="
+                            + String.join(
+                                    ",",
+                                    "BackForwardCache",
+                                    "InitialWebUI",
+                                    "PreloadTopChromeWebUI",
+                                    "RenderDocument",
+                                    "SpareRendererForSitePerProcess",
+                                    "WebUIOmniboxAimPopup",
+                                    "WebUIOmniboxPopup",
+                                    "WebUIReloadButton"),
                     // The remaining flags keep the browser on the loopback interface.
                     "--disable-quic",
                     "--disable-background-networking",
