@@ -164,10 +164,11 @@ class ReleaseLabelIT {
     }
 
     private static void assertRuleTestsPass(Path tests) throws IOException, InterruptedException {
-        Process promtool =
-                new ProcessBuilder(Programs.require("promtool"), "test", "rules", tests.toString())
-                        .redirectErrorStream(true)
-                        .start();
+        var command =
+                new ProcessBuilder(Programs.require("promtool"), "test", "rules", tests.toString());
+        // The heap of promtool is small, so Go's default of 100 causes frequent collections.
+        command.environment().put("GOGC", "1000");
+        Process promtool = command.redirectErrorStream(true).start();
         String output =
                 new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(output).isZero();
