@@ -1,11 +1,15 @@
 """Configures Sphinx for the pages that sources.py collects."""
 
+import gc
 from pathlib import Path
 
 from docutils import nodes  # type: ignore[import-untyped]
 from pygments.lexers.special import TextLexer  # type: ignore[import-untyped]
 from sphinx import addnodes
 from sphinx.application import Sphinx
+
+# At the default threshold, the garbage collector scans the document trees many times.
+gc.set_threshold(200_000)
 
 project = "Lynse"
 extensions = ["myst_parser"]

@@ -1,5 +1,7 @@
 """Tests the site that .ci/site has built. The browser opens it without a server, as from the release archive."""
 
+import functools
+import gc
 import shutil
 import unittest
 from pathlib import Path
@@ -28,6 +30,13 @@ def outline(page: Tag) -> list[tuple[str, int, str]]:
     ]
 
 
+@functools.cache
+def site_file(directory: Path, path: str) -> Path | None:
+    """Returns the file of the site that a relative link names, if it exists. Every page repeats the sidebar's links."""
+    target = (directory / path).resolve()
+    return target if target.is_file() and target.is_relative_to(SITE) else None
+
+
 class FilesTest(unittest.TestCase):
     pages: dict[Path, BeautifulSoup]
 
@@ -44,8 +53,8 @@ class FilesTest(unittest.TestCase):
                 if url.scheme or url.netloc:
                     valid = tag.name == "a"
                 else:
-                    target = (file.parent / unquote(url.path)).resolve() if url.path else file
-                    valid = target.is_file() and target.is_relative_to(SITE) and unquote(url.fragment) in anchors.get(target, {""})
+                    target = site_file(file.parent, unquote(url.path)) if url.path else file
+                    valid = target is not None and unquote(url.fragment) in anchors.get(target, {""})
                 if not valid:
                     broken.append(f"{file.relative_to(SITE)}: {url.geturl()}")
         if broken:
@@ -80,4 +89,5 @@ class BrowserTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    gc.disable()  # The parsed pages live until the end, so collections would free little.
     unittest.main()
