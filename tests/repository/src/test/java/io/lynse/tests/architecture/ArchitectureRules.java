@@ -293,19 +293,17 @@ final class ArchitectureRules {
                         "CommandWithMessage"),
                 new ArchitectureRule(
                         "in the coordinator, only the shard client uses protobuf messages",
-                        noClasses()
+                        classes()
                                 .that()
                                 .resideInAPackage(layout.packagesUnder("coordinator"))
                                 .and()
                                 .resideOutsideOfPackage(
                                         layout.packagesUnder("coordinator.shardclient"))
-                                .should()
-                                .dependOnClassesThat()
-                                .resideInAPackage(layout.packagesUnder("wire.v1")),
+                                .should(Conditions.notDependOn(layout.packagesUnder("wire.v1"))),
                         "CoordinatorWithMessage"),
                 new ArchitectureRule(
                         "channels, stubs and servers stay at the edges of a service",
-                        noClasses()
+                        classes()
                                 .that()
                                 .resideInAnyPackage(
                                         layout.packagesUnder("shard"),
@@ -316,9 +314,7 @@ final class ArchitectureRules {
                                         "..shard.metadata..",
                                         "..coordinator.shardclient..",
                                         "..app..")
-                                .should()
-                                .dependOnClassesThat()
-                                .resideInAnyPackage(GRPC),
+                                .should(Conditions.notDependOn(GRPC)),
                         "FeatureWithGrpc"));
     }
 
@@ -356,16 +352,14 @@ final class ArchitectureRules {
     }
 
     private ArchRule replicationAvoidsEngine() {
-        return noClasses()
+        return classes()
                 .that()
                 .resideInAnyPackage(
                         layout.packagesUnder("shard.replication"),
                         layout.packagesUnder("shard.replica"),
                         layout.packagesUnder("shard.transfer"))
                 .or(nameMatching(".*\\.shard\\.grpc\\.replication\\..*"))
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(layout.packagesUnder("engine"));
+                .should(Conditions.notDependOn(layout.packagesUnder("engine")));
     }
 
     private ArchitectureRule acyclic(String module, String offender) {
@@ -432,36 +426,30 @@ final class ArchitectureRules {
     }
 
     private ArchRule mustNotUse(String module, String... packages) {
-        return noClasses()
+        return classes()
                 .that()
                 .resideInAPackage(layout.packagesUnder(module))
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(packages);
+                .should(Conditions.notDependOn(packages));
     }
 
     private ArchRule onlyEdgesUseSpring() {
-        return noClasses()
+        return classes()
                 .that()
                 .resideInAnyPackage(
                         layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
                 .and()
                 .resideOutsideOfPackages("..app..", "..http..", "..grpc..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(SPRING);
+                .should(Conditions.notDependOn(SPRING));
     }
 
     private ArchRule onlyIn(String library, String... allowedPackages) {
         String[] packages =
                 List.of(allowedPackages).stream().map(layout::packagesUnder).toArray(String[]::new);
-        return noClasses()
+        return classes()
                 .that()
                 .resideInAPackage(layout.root() + "..")
                 .and()
                 .resideOutsideOfPackages(packages)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(library);
+                .should(Conditions.notDependOn(library));
     }
 }

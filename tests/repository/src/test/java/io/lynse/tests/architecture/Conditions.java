@@ -9,6 +9,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 
 import org.jspecify.annotations.NullMarked;
 
+import java.util.HashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -45,6 +46,18 @@ final class Conditions {
                     boolean wiring = sameModule && layout.feature(from).equals(Optional.of("app"));
                     return !sameFeature && !wiring;
                 });
+    }
+
+    /**
+     * Unlike ArchUnit's {@code dependOnClassesThat}, builds no message for an allowed dependency.
+     */
+    static ArchCondition<JavaClass> notDependOn(String... packages) {
+        var forbidden = JavaClass.Predicates.resideInAnyPackage(packages);
+        var results = new HashMap<JavaClass, Boolean>();
+        return noDependency(
+                "not depend on classes that " + forbidden.getDescription(),
+                dependency ->
+                        results.computeIfAbsent(dependency.getTargetClass(), forbidden::test));
     }
 
     static ArchCondition<JavaClass> beInNullMarkedPackage() {

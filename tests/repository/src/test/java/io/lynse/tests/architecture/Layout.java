@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Interprets a package name as {@code root.module.feature.internal}. The root is {@code io.lynse}
@@ -180,6 +181,9 @@ record Layout(String root) {
                                     "http")),
                     Map.entry("cli", Set.of("events")));
 
+    /** Caches the split package names, which the rules read several times per dependency. */
+    private static final Map<String, List<String>> PACKAGE_PARTS = new ConcurrentHashMap<>();
+
     static Set<String> allowedDependencies(String module) {
         return Objects.requireNonNull(ALLOWED_DEPENDENCIES.get(module), module);
     }
@@ -250,7 +254,9 @@ record Layout(String root) {
     private Optional<String> part(JavaClass type, int index) {
         if (!type.getPackageName().startsWith(root + ".")) return Optional.empty();
         List<String> parts =
-                List.of(type.getPackageName().substring(root.length() + 1).split("\\."));
+                PACKAGE_PARTS.computeIfAbsent(
+                        type.getPackageName().substring(root.length() + 1),
+                        path -> List.of(path.split("\\.")));
         return index < parts.size() ? Optional.of(parts.get(index)) : Optional.empty();
     }
 }
