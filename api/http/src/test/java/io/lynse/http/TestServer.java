@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.backend.Backend;
 import io.lynse.backend.InMemoryDatabases;
 import io.lynse.backend.LogBackend;
+import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -45,8 +45,7 @@ public final class TestServer implements AutoCloseable {
     private final URI base;
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    @Import(HttpApi.class)
+    @Import({BootFeatures.class, HttpApi.class})
     static class App {}
 
     /**

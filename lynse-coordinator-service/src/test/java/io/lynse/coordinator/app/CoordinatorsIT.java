@@ -46,6 +46,7 @@ import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerVersions;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.metadata.Command;
@@ -62,7 +63,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -614,8 +614,7 @@ class CoordinatorsIT {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    @Import({HttpApi.class, CoordinatorPeering.class})
+    @Import({BootFeatures.class, HttpApi.class, CoordinatorPeering.class})
     static class Wiring {
 
         @Bean
