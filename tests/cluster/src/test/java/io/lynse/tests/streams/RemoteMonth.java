@@ -189,6 +189,7 @@ record RemoteMonth(int blocks, long startSecond) {
                         objects,
                         List.of(),
                         summary.finish(summaryKey, bucket.resolve(summaryKey)));
+        summary.close();
         Files.deleteIfExists(scratch);
         return block;
     }
