@@ -140,17 +140,22 @@ run_failsafe() { # PROFILE
 
 # The cluster tests mostly wait for elections and timeouts, and the other modules' tests mostly compute. Maven would start
 # the cluster tests last, because their module depends on the others. So they get a second Maven process.
-# That process also tests tests/simulation and tests/repository, so that both end at about the same time.
+# That process also tests tests/simulation and tests/repository, so that all end at about the same time.
+# The engine's tests take as long as those of the remaining modules, and get a third process. Each module then needs half
+# as many JVMs, and every JVM that is saved would have compiled the same code again.
 run_second_tier() { # OPTION...
-  local log=target/cluster-tests.log forks=${LYNSE_TEST_FORKS:-2} status=0
+  local log=target/cluster-tests.log engine_log=target/engine-tests.log forks=${LYNSE_TEST_FORKS:-2} status=0
   local modules=tests/simulation,tests/cluster,tests/repository # their profile "integration" overrides -DskipITs
+  local half=$(((forks + 1) / 2))
+  set -- -Pintegration --threads=1 "$@"
   delete_results
   mkdir -p target
-  echo "The tests of $modules write to $log, which is printed at the end of this step."
-  # The pipe carries no data. Unlike a background job, both of its sides stop at Ctrl-C.
-  LYNSE_TEST_FORKS=$((forks + 1)) integration_tests -Pintegration --threads=1 -DskipITs -pl "$modules" -am "$@" >"$log" 2>&1 |
-    integration_tests -Pintegration --threads=1 -pl "!${modules//,/,!}" "$@" || status=1
-  cat "$log"
+  echo "The tests of vectors/engine,$modules write to $engine_log and $log, which are printed at the end of this step."
+  # The pipes carry no data. Unlike background jobs, all their commands stop at Ctrl-C.
+  LYNSE_TEST_FORKS=$((forks + 1)) integration_tests -DskipITs -pl "$modules" -am "$@" >"$log" 2>&1 |
+    LYNSE_TEST_FORKS=$half integration_tests -DskipITs -Dlynse.engine.skipITs=false -pl vectors/engine -am "$@" >"$engine_log" 2>&1 |
+    LYNSE_TEST_FORKS=$half integration_tests -Dlynse.engine.skipITs=true -pl "!${modules//,/,!}" "$@" || status=1
+  cat "$engine_log" "$log"
   [ $status -eq 0 ] && check_results -Pintegration
 }
 

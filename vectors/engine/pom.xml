@@ -73,4 +73,22 @@
     </plugins>
   </build>
 
+  <profiles>
+    <!-- In tier 2, this module has a Maven process of its own. See .ci/common.sh. -->
+    <profile>
+      <id>separate-engine-tests</id>
+      <activation>
+        <property><name>lynse.engine.skipITs</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration><skipITs>${lynse.engine.skipITs}</skipITs></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
