@@ -119,7 +119,6 @@
       benchmarks need C2 and override this, as do the long simulations.
     -->
     <lynse.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseSerialGC</lynse.test.jit>
-    <lynse.test.pages/> <!-- See the profile "huge-pages". -->
     <lynse.test.agent/> <!-- ".ci/full coverage" adds JaCoCo. -->
     <!-- Turkish has a decimal comma and a dotless i, so tests reveal code that depends on the default locale. -->
     <lynse.test.locale>-Duser.language=tr -Duser.country=TR</lynse.test.locale>
@@ -319,7 +318,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.pages} ${lynse.test.locale} ${lynse.test.agent}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale} ${lynse.test.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>${lynse.test.classes}</include>
@@ -356,7 +355,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.pages} ${lynse.test.locale} ${lynse.test.agent}</argLine>
+          <argLine>${lynse.test.jvm} ${lynse.test.jit} ${lynse.test.locale} ${lynse.test.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The runnable jar has a classifier, so that tests can depend on the plain classes. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -426,14 +425,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Test JVMs use huge pages, as nodes do. Page faults and TLB misses are expensive in a virtual machine. -->
-    <profile>
-      <id>huge-pages</id>
-      <activation><os><name>linux</name></os></activation>
-      <properties>
-        <lynse.test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</lynse.test.pages>
-      </properties>
     </profile>
     <!-- "mvn -N -Pformat verify" formats all Java sources. -->
     <profile>

@@ -5,8 +5,6 @@ SKIPPED=75 # the exit code of a step that this machine cannot run
 
 programs=${XDG_CACHE_HOME:-$HOME/.cache}/lynse-tools
 export PATH=$programs:$PATH
-# The compiler runs inside Maven. Only the Linux JVM has this option, so it cannot be in .mvn/jvm.config.
-export MAVEN_OPTS="-XX:+UseTransparentHugePages -Xlog:pagesize=off ${MAVEN_OPTS:-}"
 
 started_at=$(date +%s)
 rows=()
