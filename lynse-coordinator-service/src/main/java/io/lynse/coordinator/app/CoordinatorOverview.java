@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.LogBackend;
 import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.QdrantSettings;
@@ -10,6 +11,7 @@ import io.lynse.coordinator.database.ClusterInventory;
 import io.lynse.coordinator.events.EventRecorder;
 import io.lynse.coordinator.format.ClusterUpgrade;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.routing.GroupCalls;
@@ -20,9 +22,11 @@ import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.IndexInventory;
 import io.lynse.http.inventory.IndexListController;
 import io.lynse.http.inventory.InventoryController;
+import io.lynse.http.inventory.StoredBytesCollector;
 import io.lynse.http.upgrade.UpgradeController;
 import io.lynse.http.upgrade.UpgradeMetrics;
 import io.lynse.maintenance.retention.LogSettingsService;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -43,6 +47,18 @@ class CoordinatorOverview {
     @Bean
     InventoryController inventoryController(CollectionInventory inventory) {
         return new InventoryController(inventory);
+    }
+
+    @Bean
+    StoredBytesCollector storedBytesCollector(
+            CollectionInventory inventory,
+            LogBackend logs,
+            LeaseElector lease,
+            PrometheusRegistry registry) {
+        var collector =
+                new StoredBytesCollector(inventory, logs, () -> lease.heldLease().isPresent());
+        registry.register(collector);
+        return collector;
     }
 
     @Bean

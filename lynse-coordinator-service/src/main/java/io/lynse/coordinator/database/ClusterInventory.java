@@ -18,6 +18,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.index.IndexSummary;
 import io.lynse.model.request.Deadline;
@@ -69,6 +70,27 @@ public final class ClusterInventory
     }
 
     @Override
+    public Map<CollectionName, Long> storedBytes(
+            List<CollectionInfo> collections, Deadline deadline) {
+        List<CollectionImage> current = lookUp(collections);
+        Map<ShardGroupId, Map<CollectionId, Long>> reports =
+                callGroups(
+                        current,
+                        (group, ids) ->
+                                read(
+                                        group,
+                                        deadline,
+                                        (node, _, attempt) -> node.storedBytes(ids, attempt)));
+        var sizes = new HashMap<CollectionName, Long>();
+        for (CollectionImage collection : current) {
+            List<Long> parts = reportsOfAllGroups(collection, reports);
+            if (!parts.isEmpty())
+                sizes.put(collection.name(), parts.stream().mapToLong(Long::longValue).sum());
+        }
+        return sizes;
+    }
+
+    @Override
     public List<CollectionInfo> withDeletedRows(
             List<CollectionInfo> collections, Deadline deadline) {
         List<CollectionImage> current = lookUp(collections);
@@ -88,16 +110,8 @@ public final class ClusterInventory
         var reports = callGroups(current, (group, ids) -> readLastChanges(group, ids, deadline));
         var changes = new HashMap<CollectionId, List<LastChange>>();
         for (CollectionImage collection : current) {
-            List<ShardGroupId> shards = collection.table().groups();
-            List<LastChange> reported =
-                    shards.stream()
-                            .map(
-                                    group ->
-                                            reports.getOrDefault(group, Map.of())
-                                                    .get(collection.id()))
-                            .filter(Objects::nonNull)
-                            .toList();
-            if (reported.size() == shards.size()) changes.put(collection.id(), reported);
+            List<LastChange> reported = reportsOfAllGroups(collection, reports);
+            if (!reported.isEmpty()) changes.put(collection.id(), reported);
         }
         return changes;
     }
@@ -150,6 +164,18 @@ public final class ClusterInventory
                 reports.put(requests.get(i).getKey(), report);
         }
         return reports;
+    }
+
+    /** Returns one report for each group of a collection, or none if a report is missing. */
+    private static <T> List<T> reportsOfAllGroups(
+            CollectionImage collection, Map<ShardGroupId, Map<CollectionId, T>> reports) {
+        List<ShardGroupId> shards = collection.table().groups();
+        List<T> reported =
+                shards.stream()
+                        .map(group -> reports.getOrDefault(group, Map.of()).get(collection.id()))
+                        .filter(Objects::nonNull)
+                        .toList();
+        return reported.size() == shards.size() ? reported : List.of();
     }
 
     /** Selects the collections that any of their groups has reported. */

@@ -644,6 +644,22 @@ public final class ShardClient {
                         CallErrors.Kind.READ, () -> calls.stub(deadline).measureStorage(request)));
     }
 
+    /**
+     * Returns the stored bytes of each available collection. A node up to release 0.6.0 reports
+     * none.
+     */
+    public Map<CollectionId, Long> storedBytes(List<CollectionId> ids, Deadline deadline) {
+        var request =
+                MeasureStorageRequest.newBuilder()
+                        .addAllSizedCollectionIds(ids.stream().map(CollectionId::value).toList())
+                        .build();
+        var bytes = new HashMap<CollectionId, Long>();
+        calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).measureStorage(request))
+                .getCollectionBytesMap()
+                .forEach((id, size) -> bytes.put(new CollectionId(id), size));
+        return bytes;
+    }
+
     /** Returns the statistics of a generation, even if it rejects clients' reads. */
     public CollectionStats describeGeneration(
             GroupFence fence, CollectionId id, Deadline deadline) {

@@ -1,6 +1,7 @@
 package io.lynse.shard.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.LogBackend;
 import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.Upgrade;
 import io.lynse.config.settings.QdrantSettings;
@@ -11,10 +12,12 @@ import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.IndexInventory;
 import io.lynse.http.inventory.IndexListController;
 import io.lynse.http.inventory.InventoryController;
+import io.lynse.http.inventory.StoredBytesCollector;
 import io.lynse.http.upgrade.UpgradeController;
 import io.lynse.http.upgrade.UpgradeMetrics;
 import io.lynse.shard.database.EngineInventory;
 import io.lynse.shard.membership.NodeMembership;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -33,6 +36,21 @@ class StandaloneOverview {
     @Bean
     InventoryController inventoryController(CollectionInventory inventory) {
         return new InventoryController(inventory);
+    }
+
+    @Bean
+    StoredBytesCollector storedBytesCollector(
+            CollectionInventory inventory,
+            LogBackend logs,
+            NodeMembership membership,
+            PrometheusRegistry registry) {
+        var collector =
+                new StoredBytesCollector(
+                        inventory,
+                        logs,
+                        () -> membership.state().persistent().assignment() == null);
+        registry.register(collector);
+        return collector;
     }
 
     @Bean

@@ -11,6 +11,7 @@ import io.lynse.maintenance.compaction.CollectionSurvey.LastChange;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.collection.CollectionPart;
 import io.lynse.model.collection.CollectionStats;
 import io.lynse.model.index.IndexSummary;
@@ -62,6 +63,15 @@ public final class EngineInventory
         return collections.stream()
                 .filter(info -> ifAvailable(() -> part(engine, info.id()).isUnready()).orElse(true))
                 .toList();
+    }
+
+    @Override
+    public Map<CollectionName, Long> storedBytes(
+            List<CollectionInfo> collections, Deadline deadline) {
+        var sizes = new HashMap<CollectionName, Long>();
+        for (CollectionInfo info : collections)
+            engine.storedBytes(info.id()).ifPresent(bytes -> sizes.put(info.name(), bytes));
+        return sizes;
     }
 
     @Override

@@ -68,6 +68,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -360,6 +361,11 @@ public final class Engine implements AutoCloseable {
      */
     public Lsn changedLsn(CollectionId id) {
         return dataset().collections.changedLsn(id);
+    }
+
+    /** See {@link io.lynse.engine.collection.OpenCollections#storedBytes}. Blocks. */
+    public OptionalLong storedBytes(CollectionId id) {
+        return dataset().collections.storedBytes(id);
     }
 
     public InFlightWrites inFlightWrites() {

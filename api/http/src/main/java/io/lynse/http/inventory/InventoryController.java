@@ -4,6 +4,7 @@ import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.CollectionOverview;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.error.LogErrors;
 import io.lynse.http.logs.LogParameters;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
@@ -14,10 +15,12 @@ import io.lynse.model.request.Deadline;
 
 import jakarta.servlet.http.HttpServletRequest;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,27 +52,68 @@ public final class InventoryController {
         long offset = parameters.integer("offset", 0, 0, Integer.MAX_VALUE);
         long limit = parameters.integer("limit", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
 
+        boolean bySize = sortsBySize(parameters);
         KeyScope scope = Caller.scope();
         List<CollectionInfo> allowed =
                 inventory.collections().stream().filter(info -> scope.allows(info.name())).toList();
         List<CollectionInfo> matching = allowed.stream().filter(filter::matches).toList();
         if (parameters.flag("unready"))
             matching = inventory.unready(matching, Deadline.after(TIMEOUT));
-        List<CollectionInfo> page =
-                matching.stream()
-                        .sorted(Comparator.comparing(CollectionInfo::name, ORDER))
-                        .skip(offset)
-                        .limit(limit)
-                        .toList();
-
         var data = new LinkedHashMap<String, Object>();
-        data.put(
-                "collections",
-                inventory.describe(page, Deadline.after(TIMEOUT)).stream()
-                        .map(CollectionOverview::toJson)
-                        .toList());
+        if (bySize) {
+            Map<CollectionName, Long> sizes =
+                    inventory.storedBytes(matching, Deadline.after(TIMEOUT));
+            // A collection of unknown size may be the largest, so it comes first.
+            Comparator<CollectionName> largestFirst =
+                    Comparator.comparingLong(name -> -sizes.getOrDefault(name, Long.MAX_VALUE));
+            List<CollectionInfo> page =
+                    page(matching, largestFirst.thenComparing(ORDER), offset, limit);
+            data.put(
+                    "collections",
+                    toJson(inventory.describe(page, Deadline.after(TIMEOUT)), sizes));
+        } else {
+            List<CollectionInfo> page = page(matching, ORDER, offset, limit);
+            List<CollectionOverview> overviews = inventory.describe(page, Deadline.after(TIMEOUT));
+            // This avoids a second timeout for a group that has just failed to respond.
+            List<CollectionInfo> available =
+                    overviews.stream()
+                            .filter(each -> each.storedRows().isPresent())
+                            .map(CollectionOverview::info)
+                            .toList();
+            data.put(
+                    "collections",
+                    toJson(overviews, inventory.storedBytes(available, Deadline.after(TIMEOUT))));
+        }
         data.put("matching", matching.size());
         data.put("total", allowed.size());
         return Map.of("data", data);
+    }
+
+    private static boolean sortsBySize(LogParameters parameters) {
+        return switch (parameters.text("sort", "name")) {
+            case "name" -> false;
+            case "stored_bytes" -> true;
+            default -> throw LogErrors.validation("sort must be name or stored_bytes");
+        };
+    }
+
+    private static List<CollectionInfo> page(
+            List<CollectionInfo> all, Comparator<CollectionName> order, long offset, long limit) {
+        return all.stream()
+                .sorted(Comparator.comparing(CollectionInfo::name, order))
+                .skip(offset)
+                .limit(limit)
+                .toList();
+    }
+
+    private static List<Map<String, @Nullable Object>> toJson(
+            List<CollectionOverview> overviews, Map<CollectionName, Long> sizes) {
+        var entries = new ArrayList<Map<String, @Nullable Object>>();
+        for (CollectionOverview overview : overviews) {
+            Map<String, @Nullable Object> json = overview.toJson();
+            json.put("stored_bytes", sizes.get(overview.info().name()));
+            entries.add(json);
+        }
+        return entries;
     }
 }

@@ -72,20 +72,23 @@ final class StatusRoutes {
     }
 
     void indexes(HttpServletResponse response) throws IOException {
-        var indexes = new ArrayList<Map<String, Object>>();
+        var indexes = new ArrayList<Map<String, @Nullable Object>>();
         List<ShardStreams> shards = queries.streams(gate.deadline());
+        List<StreamSummary> parts =
+                shards.stream().flatMap(shard -> shard.streams().stream()).toList();
+        Map<String, Long> storedBytes = StreamSummary.totalBytes(parts);
         Map<String, Long> rawBytes =
-                shards.stream()
-                        .flatMap(shard -> shard.streams().stream())
+                parts.stream()
                         .collect(
                                 Collectors.toMap(
                                         StreamSummary::name, StreamSummary::rawBytes, Long::sum));
         LogSettings current = settings.current();
         for (String name : StreamTotals.of(shards).names()) {
-            var index = new LinkedHashMap<String, Object>();
+            var index = new LinkedHashMap<String, @Nullable Object>();
             index.put("name", name);
             index.put("retention_period", CatalogueText.goDuration(current.retentionOf(name)));
             index.put("replication_factor", replicationFactor.getAsInt());
+            index.put("stored_bytes", storedBytes.get(name));
             current.ruleFor(name)
                     .ifPresent(
                             rule -> {

@@ -53,6 +53,12 @@ usage-by-key:
   lynse_key_refused_requests_total{key,quota}: >-
     Requests that a [quota](../operations/queries.md#quotas) refused. The metrics of log queries and ingest omit them.
 
+stored-bytes:
+  lynse_usage_collection_bytes{database,collection}: >-
+    The [stored bytes](http-api.md#get-apiv1collections) of the 100 largest collections. `(other)` has the sum of the rest.
+  lynse_usage_stream_bytes{stream}: >-
+    The [stored bytes](log-api.md#catalogue) of the 100 largest streams. `(other)` has the sum of the rest.
+
 log-queries:
   lynse_query_requests_total{outcome}: >-
     Queries, by `ok`, `partial`, `invalid`, `memory_exceeded`, `rejected` (429), `unavailable`, `timeout`,

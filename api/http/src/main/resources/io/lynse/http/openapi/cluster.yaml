@@ -102,6 +102,7 @@ Status:
         name~: {type: string, description: The exact name of the collection.}
         filter~: {type: string, description: "Words that must all occur in the full name, the description or the index mode."}
         unready~: {type: boolean, description: "Selects the collections that are unavailable, or whose index is being built or has a problem."}
+        sort~: {type: string, enum: [name, stored_bytes], description: "With stored_bytes, the largest collections come first."}
         offset: {type: integer, minimum: 0, default: 0}
         limit~: {type: integer, minimum: 0}
       json:
@@ -111,7 +112,7 @@ Status:
           collections:
             - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
                vector_bytes: integer|null, index_mode: string, index_state: string|null, unindexed_rows: integer|null, index_problem: string|null,
-               groups: [{group: string, rows: integer|null}], unavailable_groups: [string]}
+               groups: [{group: string, rows: integer|null}], unavailable_groups: [string], stored_bytes: integer|null}
 
 Upgrade:
   description: The last step of an upgrade.

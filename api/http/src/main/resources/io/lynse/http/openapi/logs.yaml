@@ -98,7 +98,7 @@ Log queries:
       json:
         data:
           indexes:
-            - {name: string, retention_period: string, replication_factor: integer, raw_bytes~: integer,
+            - {name: string, retention_period: string, replication_factor: integer, stored_bytes: integer|null, raw_bytes~: integer,
                retention_rule~: {stream: string, retention: string|null, max_size_bytes: integer|null}}
     DELETE /api/v1/indexes/{name}:
       summary: Drop an index with all its events

@@ -1,9 +1,11 @@
 package io.lynse.backend.status;
 
 import io.lynse.model.collection.CollectionInfo;
+import io.lynse.model.collection.CollectionName;
 import io.lynse.model.request.Deadline;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * Lists the collections of all databases, and opens none. The number of calls depends only on the
@@ -22,6 +24,12 @@ public interface CollectionInventory {
      * Keeps the order.
      */
     List<CollectionInfo> unready(List<CollectionInfo> collections, Deadline deadline);
+
+    /**
+     * Returns the size of one copy of each collection, with its blobs, index files and unflushed
+     * rows. A collection is absent unless all its groups have reported.
+     */
+    Map<CollectionName, Long> storedBytes(List<CollectionInfo> collections, Deadline deadline);
 
     /** Describes every collection. */
     default List<CollectionOverview> list(Deadline deadline) {

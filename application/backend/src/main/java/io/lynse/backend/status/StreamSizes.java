@@ -18,11 +18,16 @@ public interface StreamSizes {
 
     /** Returns the reader that calls the group through the query engine. */
     static StreamSizes byQuery() {
+        return (shard, deadline) -> ofAllGroups(List.of(shard), deadline);
+    }
+
+    /**
+     * Returns one element per stream and group. Calls the groups in parallel, and throws as {@link
+     * #read} does.
+     */
+    static List<StreamSummary> ofAllGroups(List<QueryShard> shards, Deadline deadline) {
         long memoryBytesMax = 16 << 20; // far more than the summaries of all streams
-        return (shard, deadline) ->
-                new DistributedQueries(() -> List.of(shard), memoryBytesMax)
-                        .streams(deadline).stream()
-                                .flatMap(group -> group.streams().stream())
-                                .toList();
+        return new DistributedQueries(() -> shards, memoryBytesMax)
+                .streams(deadline).stream().flatMap(group -> group.streams().stream()).toList();
     }
 }

@@ -93,6 +93,8 @@ final class ShardResponse {
             out.writeLong(stream.segments()).writeLong(stream.minTimeNanos());
             out.writeLong(stream.maxTimeNanos()).writeLong(stream.oldestArrivalMillis());
         }
+        // Releases up to 0.6.0 neither send nor read this last part.
+        streams.forEach(stream -> out.writeLong(stream.bufferedBytes()));
         return out.take();
     }
 
@@ -140,6 +142,8 @@ final class ShardResponse {
                             in.readLong(),
                             in.readLong()));
         }
+        if (in.position() < in.length())
+            streams.replaceAll(stream -> stream.withBufferedBytes(in.readLong()));
         return streams;
     }
 }

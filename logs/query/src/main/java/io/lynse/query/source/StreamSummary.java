@@ -1,5 +1,9 @@
 package io.lynse.query.source;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * The size of one stream, on one replica or summed over the shard groups.
  *
@@ -11,6 +15,7 @@ package io.lynse.query.source;
  * @param maxTimeNanos Long.MIN_VALUE if there are no events
  * @param oldestArrivalMillis the arrival time of the newest event of the oldest block, which
  *     expires first; Long.MAX_VALUE if there are no events
+ * @param bufferedBytes the size of the buffered events, or {@link #UNKNOWN_BYTES}
  */
 public record StreamSummary(
         String name,
@@ -22,4 +27,62 @@ public record StreamSummary(
         int segments,
         long minTimeNanos,
         long maxTimeNanos,
-        long oldestArrivalMillis) {}
+        long oldestArrivalMillis,
+        long bufferedBytes) {
+    public static final long UNKNOWN_BYTES = -1;
+
+    /** Creates a summary without the size of the buffered events, as release 0.6.0 reports it. */
+    public StreamSummary(
+            String name,
+            long events,
+            long bufferedEvents,
+            long rawBytes,
+            long storedBytes,
+            int blocks,
+            int segments,
+            long minTimeNanos,
+            long maxTimeNanos,
+            long oldestArrivalMillis) {
+        this(
+                name,
+                events,
+                bufferedEvents,
+                rawBytes,
+                storedBytes,
+                blocks,
+                segments,
+                minTimeNanos,
+                maxTimeNanos,
+                oldestArrivalMillis,
+                bufferedEvents == 0 ? 0 : UNKNOWN_BYTES);
+    }
+
+    public StreamSummary withBufferedBytes(long bytes) {
+        return new StreamSummary(
+                name,
+                events,
+                bufferedEvents,
+                rawBytes,
+                storedBytes,
+                blocks,
+                segments,
+                minTimeNanos,
+                maxTimeNanos,
+                oldestArrivalMillis,
+                bytes);
+    }
+
+    /**
+     * Sums the segments and the buffered events of each stream over the shard groups. A stream is
+     * absent if the size of its buffered events is unknown.
+     */
+    public static Map<String, Long> totalBytes(List<StreamSummary> parts) {
+        var totals = new HashMap<String, Long>();
+        for (StreamSummary part : parts)
+            totals.merge(part.name, part.storedBytes + part.bufferedBytes, Long::sum);
+        for (StreamSummary part : parts) {
+            if (part.bufferedBytes == UNKNOWN_BYTES) totals.remove(part.name);
+        }
+        return totals;
+    }
+}

@@ -123,6 +123,7 @@ public record BlockTotals(
                 segments,
                 extent.minTimeNanos(),
                 extent.maxTimeNanos(),
-                oldestArrivalMillis);
+                oldestArrivalMillis,
+                bufferedBytes);
     }
 }

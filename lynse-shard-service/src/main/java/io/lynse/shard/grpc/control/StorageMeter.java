@@ -26,6 +26,11 @@ public final class StorageMeter {
                     .erasures()
                     .forEach(each -> reply.addErasures(ErasureWire.message(each)));
         }
+        for (long sized : request.getSizedCollectionIdsList()) {
+            engine.storedBytes(
+                            Replies.decode("sized_collection_ids", () -> new CollectionId(sized)))
+                    .ifPresent(bytes -> reply.putCollectionBytes(sized, bytes));
+        }
         if (request.getCollectionId() == 0) return reply.build();
         CollectionId id =
                 Replies.decode("collection_id", () -> new CollectionId(request.getCollectionId()));

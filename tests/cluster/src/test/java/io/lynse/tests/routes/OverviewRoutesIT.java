@@ -19,9 +19,11 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Reads the routes that describe a deployment to operators, on real nodes. */
@@ -38,6 +40,7 @@ class OverviewRoutesIT {
             assertThat(data(api, "/api/v1/collections").required("collections")).isEmpty();
             assertDescribesCollection(api, 1);
             assertPagesAndFilters(api);
+            assertReportsStoredBytes(api);
             assertHasMemoryPlan(data(api, "/api/v1/cluster/status").at("/nodes/0"));
             assertThat(events(api, "")).singleElement().asString().startsWith("started ");
             assertThat(events(api, "?after=1")).isEmpty();
@@ -60,6 +63,7 @@ class OverviewRoutesIT {
             Api api = coordinator.api();
             assertDescribesCollection(api, 2);
             assertPagesAndFilters(api);
+            assertReportsStoredBytes(api);
 
             api.call("/search", body(Map.of("vector", List.of(1, 1), "k", 1)));
             api.postJson("/api/v1/ingest", "[{\"event\": \"one\"}]").orFail("ingest");
@@ -77,6 +81,7 @@ class OverviewRoutesIT {
             assertThat(collection.required("unavailable_groups")).hasToString("[\"sg1\"]");
             assertThat(collection.required("rows").isNull()).isTrue();
             assertThat(collection.required("index_state").isNull()).isTrue();
+            assertThat(collection.required("stored_bytes").isNull()).isTrue();
             assertThat(collection.at("/groups/0/rows").asLong()).isPositive();
             assertThat(collection.at("/groups/1/rows").isNull()).isTrue();
 
@@ -161,6 +166,54 @@ class OverviewRoutesIT {
         JsonNode details = api.call("/show_collections_details", Map.of("database_name", "teams"));
         assertThat(details.required("collections")).hasSize(16);
         assertThat(details.at("/collections/kb21/shape")).hasToString("[2,1]");
+    }
+
+    private static void assertReportsStoredBytes(Api api) throws IOException {
+        var noise = new byte[150_000];
+        new Random(1).nextBytes(noise);
+        String text = Base64.getEncoder().encodeToString(noise);
+        api.call(
+                "/upsert",
+                Map.of(
+                        "database_name",
+                        "teams",
+                        "collection_name",
+                        "kb23",
+                        "ids",
+                        List.of(1),
+                        "vectors",
+                        List.of(List.of(1)),
+                        "fields",
+                        List.of(Map.of("text", text))));
+        api.postJson(
+                        "/api/v1/ingest",
+                        "[{\"index\": \"sized\", \"event\": \""
+                                + text.substring(0, 20_000)
+                                + "\"}]")
+                .orFail("ingest");
+
+        JsonNode largest = data(api, "/api/v1/collections?sort=stored_bytes&limit=2");
+        assertThat(largest.findValuesAsString("name")).containsExactly("kb23", "items");
+        assertThat(largest.at("/collections/0/stored_bytes").asLong())
+                .isBetween(150_000L, 250_000L);
+        assertThat(data(api, "/api/v1/collections?name=kb10").at("/collections/0/stored_bytes"))
+                .hasToString("0");
+        assertThat(api.get("/api/v1/collections?sort=size").status()).isEqualTo(400);
+        assertThat(data(api, "/api/v1/indexes").at("/indexes/0/stored_bytes").asLong())
+                .isBetween(15_000L, 80_000L);
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(api.get("/metrics").text())
+                                        .containsPattern(
+                                                "lynse_usage_collection_bytes\\{collection=\"kb23\",database=\"teams\"}"
+                                                    + " \\d{6}")
+                                        .containsPattern(
+                                                "lynse_usage_stream_bytes\\{stream=\"sized\"}"
+                                                    + " \\d{5}")
+                                        .contains(
+                                                "lynse_usage_stream_bytes{stream=\"(other)\"}"
+                                                    + " 0.0"));
     }
 
     private static List<String> names(Api api, String query) throws IOException {

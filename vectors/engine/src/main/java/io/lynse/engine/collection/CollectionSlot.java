@@ -89,6 +89,12 @@ final class CollectionSlot {
      */
     private volatile @Nullable CollectionSummary summary;
 
+    /**
+     * The size of the closed collection, or -1 if it was not measured since the last transition.
+     */
+    @GuardedBy("this")
+    private long closedBytes = -1;
+
     /** The LSN up to which the files are complete. An open collection tracks a later one itself. */
     @GuardedBy("this")
     private Lsn flushedLsn;
@@ -245,6 +251,7 @@ final class CollectionSlot {
     @GuardedBy("this")
     private void enter(State next) {
         State previous = state;
+        closedBytes = -1;
         owner.beforeTransition(this);
         state = next; // First, so that the closed instance is not mistaken for a failure.
         try {
@@ -300,6 +307,26 @@ final class CollectionSlot {
 
     void release() {
         leases.decrementAndGet();
+    }
+
+    /** See {@link OpenCollections#storedBytes}. */
+    long storedBytes() throws IOException {
+        while (true) {
+            try (CollectionLease lease = leaseIfOpen()) {
+                if (lease != null) {
+                    if (awaitsReplay) throw unavailable();
+                    try (ReadView view = lease.collection().view()) {
+                        return StoredSize.ofOpen(path(), view);
+                    }
+                }
+            }
+            synchronized (this) {
+                if (state instanceof Open) continue;
+                if (!(state instanceof Closed(var closed))) throw unavailable();
+                if (closedBytes < 0) closedBytes = StoredSize.ofClosed(path(), closed.files());
+                return closedBytes;
+            }
+        }
     }
 
     /** Returns the error for a request that cannot be served in the current state. */

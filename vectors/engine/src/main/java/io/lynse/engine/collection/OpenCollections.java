@@ -26,6 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -225,6 +227,21 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                 if (!(state instanceof Open) || slot.awaitsReplay()) throw slot.unavailable();
                 if (lease != null) return ifOpen.apply(lease.collection());
             }
+        }
+    }
+
+    /**
+     * Returns the {@link StoredSize} of a collection and its blobs, or empty if the collection is
+     * missing or unavailable. This neither opens the collection nor counts as a use.
+     */
+    public OptionalLong storedBytes(CollectionId id) {
+        try {
+            CollectionSlot blobs =
+                    BlobCompanion.isOwnerId(id) ? slots.get(BlobCompanion.idFor(id)) : null;
+            return OptionalLong.of(
+                    slot(id).storedBytes() + (blobs == null ? 0 : blobs.storedBytes()));
+        } catch (LynseException | IOException | DirectoryIteratorException unavailable) {
+            return OptionalLong.empty();
         }
     }
 

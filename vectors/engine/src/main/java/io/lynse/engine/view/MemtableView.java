@@ -113,6 +113,11 @@ public final class MemtableView implements ViewPart {
         return memtable.table().norms().largest(memtable, dimension);
     }
 
+    /** Returns the approximate size of the vectors, fields and ids. */
+    public long contentBytes() {
+        return (long) size() * dimension * elements().bytes() + memtable.heapBytes();
+    }
+
     /** Returns the derived indexes that all views of this memtable share. */
     public MemtableIndexes indexes() {
         return memtable.table().indexes();

@@ -51,6 +51,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -100,6 +101,37 @@ class ClosedCollectionsIT {
         engine().storage().leaseCheckpoint(engine().nodeId()).close();
         assertThat(engine().health().collectionOpenings()).isZero();
         assertThat(engine().health().verifying()).contains(id);
+    }
+
+    @Test
+    void storedBytesCountUnflushedRowsAndBlobsAndOpenNothing() {
+        CollectionId sized = test.create("sized");
+        var random = new Random(1);
+        var vectors = new float[100][256];
+        for (float[] vector : vectors) {
+            for (int i = 0; i < vector.length; i++) vector[i] = random.nextFloat();
+        }
+        test.add(sized, Ids.range(0, 100), vectors);
+        assertThat(engine().storedBytes(sized).orElseThrow()).isBetween(102_400L, 120_000L);
+
+        test.setDeleted(sized, Ids.range(0, 10), true);
+        engine().flush();
+        long withTombstones = engine().storedBytes(sized).orElseThrow();
+        assertThat(withTombstones).isBetween(102_400L, 120_000L);
+        test.compact(sized);
+        long open = engine().storedBytes(sized).orElseThrow();
+        assertThat(open).isBetween(withTombstones - 12_000, withTombstones - 10_000);
+
+        long withoutBlob = engine().storedBytes(id).orElseThrow();
+        apply(new AttachmentChange.PutBlob("blob", 50_000, 1));
+        test.closeAllExcept(other);
+        test.reopen();
+
+        assertThat(engine().storedBytes(sized).orElseThrow()).isBetween(open - 500, open + 500);
+        assertThat(engine().storedBytes(id).orElseThrow()).isGreaterThan(withoutBlob + 50_000);
+        assertThat(engine().health().collectionOpenings()).isZero();
+        test.drop(sized);
+        assertThat(engine().storedBytes(sized)).isEmpty();
     }
 
     @Test
