@@ -104,6 +104,7 @@
     <w3c-keyname.version>2.2.8</w3c-keyname.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <lucene.version>10.6.0</lucene.version>
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>

@@ -62,11 +62,20 @@ public record QdrantSettings(
                                 "Refuses a Qdrant deletion or update whose filter has no condition,"
                                         + " and so selects all points.")
                 @DefaultValue("false")
-                boolean requireConditions) {
+                boolean requireConditions,
+        @Env("LYNSE_QDRANT_JWT_RBAC")
+                @Setting(
+                        needs = {"--qdrant-http-port", "--qdrant-grpc-port"},
+                        section = "qdrant",
+                        help =
+                                "Accepts [Qdrant's tokens](../operations/tokens.md#qdrants-tokens),"
+                                        + " signed with the API key.")
+                @DefaultValue("false")
+                boolean jwtRbac) {
 
     public QdrantSettings {
         Definition.checkAll(
-                QdrantSettings.class, httpPort, grpcPort, database, corsOrigins, requireConditions);
+                QdrantSettings.class, httpPort, grpcPort, database, corsOrigins, requireConditions, jwtRbac);
         corsOrigins = ClientSettings.checkOrigins("--qdrant-cors-origins", corsOrigins);
         if (httpPort != null && httpPort.equals(grpcPort)) {
             throw new IllegalArgumentException(
