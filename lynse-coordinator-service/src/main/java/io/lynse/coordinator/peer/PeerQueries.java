@@ -78,7 +78,9 @@ public final class PeerQueries implements QueryPeers {
     /** Throws if the queries of other keys may have displaced the viewer's from a full list. */
     static List<Map<String, Object>> visible(List<Map<String, Object>> listed, Viewer viewer) {
         List<Map<String, Object>> visible =
-                listed.stream().filter(query -> viewer.sees(query.get("key"))).toList();
+                listed.stream()
+                        .filter(query -> viewer.sees(query.get("key"), query.get("subject")))
+                        .toList();
         if (isFull(listed) && visible.size() < listed.size())
             throw new IllegalStateException("the list of queries is incomplete");
         return visible;
@@ -87,7 +89,8 @@ public final class PeerQueries implements QueryPeers {
     /** Returns whether to send a cancellation to the process that has this list. */
     static boolean mayCancel(List<Map<String, Object>> listed, String id, Viewer viewer) {
         for (Map<String, Object> query : listed) {
-            if (id.equals(query.get("id"))) return viewer.sees(query.get("key"));
+            if (id.equals(query.get("id")))
+                return viewer.sees(query.get("key"), query.get("subject"));
         }
         if (isFull(listed) && !viewer.isOperator())
             throw new IllegalStateException("the key of the query is unknown");

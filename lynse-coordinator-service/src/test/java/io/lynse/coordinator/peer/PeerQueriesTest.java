@@ -14,8 +14,8 @@ import java.util.Map;
 
 /** The decisions on a list of release 0.4.0, which has the queries of all keys. */
 class PeerQueriesTest {
-    private static final Viewer SHOP = new Viewer("shop", false, "");
-    private static final Viewer OPERATOR = new Viewer("ops", true, "");
+    private static final Viewer SHOP = new Viewer(List.of("shop"), null, false, "");
+    private static final Viewer OPERATOR = new Viewer(List.of("ops"), null, true, "");
     private static final Map<String, Object> OWN = Map.of("id", "a", "key", "shop");
     private static final Map<String, Object> OTHER = Map.of("id", "b", "key", "payroll");
 

@@ -50,7 +50,7 @@ final class StandaloneStatusController {
     }
 
     @GetMapping("/api/v1/cluster/status")
-    @RoutePolicy(access = Access.READ)
+    @RoutePolicy(access = Access.MONITOR)
     Map<String, Object> status() {
         StreamDistribution distribution = streams.take();
         boolean serving = engine.quarantine() == null;

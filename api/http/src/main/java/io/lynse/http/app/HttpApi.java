@@ -1,21 +1,25 @@
 package io.lynse.http.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.config.settings.AuditSettings;
 import io.lynse.config.settings.ClientSettings;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.config.settings.OidcSettings;
 import io.lynse.config.settings.RestoreSettings;
 import io.lynse.config.settings.StoreSettings;
 import io.lynse.files.FileDescriptors;
 import io.lynse.http.auth.AllowedOrigins;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.auth.AuditLog;
+import io.lynse.http.auth.Authenticator;
 import io.lynse.http.auth.CorsFilter;
 import io.lynse.http.auth.CredentialFiles;
 import io.lynse.http.auth.KeyController;
 import io.lynse.http.auth.KeysFile;
 import io.lynse.http.auth.OriginFilter;
 import io.lynse.http.auth.QuotaFilter;
+import io.lynse.http.auth.TokenVerifier;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
@@ -42,6 +46,7 @@ import io.lynse.http.running.QueryRegistry;
 import io.lynse.http.running.RunningQueryBeans;
 import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.snapshot.SnapshotRoutes;
+import io.lynse.http.token.OidcBeans;
 import io.lynse.http.tomcat.ClientAddressValve;
 import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
@@ -80,6 +85,7 @@ import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,9 +105,11 @@ import java.util.function.Supplier;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
+    AuditSettings.class,
     ClientSettings.class,
     HttpApiSettings.class,
     LogApiSettings.class,
+    OidcSettings.class,
     RestoreSettings.class,
     StoreSettings.class
 })
@@ -116,6 +124,7 @@ import java.util.function.Supplier;
     LogRoutes.class,
     SnapshotRoutes.class,
     KeyController.class,
+    OidcBeans.class,
     RunningQueryBeans.class,
     TlsBeans.class,
     HealthProbes.class,
@@ -343,9 +352,26 @@ public class HttpApi {
 
     @Bean
     FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(
-            RouteRegistry routes, CredentialFiles files, HttpApiSettings settings) {
-        var audit = new AuditLog(settings.auditLog(), System::nanoTime);
-        return registered(new ApiKeyFilter(routes, settings.keys(), files.keys(), audit), 3);
+            RouteRegistry routes,
+            CredentialFiles files,
+            ObjectProvider<TokenVerifier> verifiers,
+            HttpApiSettings settings,
+            AuditSettings auditSettings) {
+        var authenticator =
+                new Authenticator(
+                        settings.keys(),
+                        files.keys(),
+                        verifiers.orderedStream().toList(),
+                        InstantSource.system());
+        var audit = new AuditLog(auditLevel(settings, auditSettings), System::nanoTime);
+        return registered(new ApiKeyFilter(routes, authenticator, files.keys(), audit), 3);
+    }
+
+    private static AuditLog.Level auditLevel(HttpApiSettings settings, AuditSettings audit) {
+        if (!audit.recordsAllRequests())
+            return settings.auditLog() ? AuditLog.Level.ADMIN : AuditLog.Level.OFF;
+        if (settings.auditLog()) return AuditLog.Level.ALL;
+        throw new IllegalArgumentException("--audit-level all contradicts --no-audit-log");
     }
 
     /** The budgets for all requests in this process, over both HTTP and gRPC. */

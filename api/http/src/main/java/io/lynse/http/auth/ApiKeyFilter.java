@@ -1,7 +1,7 @@
 package io.lynse.http.auth;
 
-import io.lynse.config.settings.ApiKeys;
 import io.lynse.error.LynseError;
+import io.lynse.http.auth.Authenticator.Authentication;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
@@ -27,14 +27,12 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * Authenticates a request, checks the access of its route and writes the {@link AuditLog}. The key
- * is a bearer token, the HTTP Basic password, or an Elasticsearch {@code ApiKey}. The Splunk HEC
- * routes also accept {@code Authorization: Splunk KEY}. A {@link SeparatePort} can name another
- * header.
+ * or token is a bearer token, the HTTP Basic password, or an Elasticsearch {@code ApiKey}. The
+ * Splunk HEC routes also accept {@code Authorization: Splunk KEY}. A {@link SeparatePort} can name
+ * another header.
  */
 public final class ApiKeyFilter implements Filter {
 
@@ -52,23 +50,22 @@ public final class ApiKeyFilter implements Filter {
     private static final int ACTION_LENGTH_MAX = 200;
 
     private final RouteRegistry routes;
-    private final ApiKeys keys;
+    private final Authenticator authenticator;
     private final @Nullable KeysFile file;
     private final AuditLog audit;
 
     /**
      * Creates the filter.
      *
-     * @param keys the keys with full access; without any, every request is allowed
-     * @param file the keys with roles, or null
+     * @param file polled while the filter is in service, or null
      */
     public ApiKeyFilter(
-            RouteRegistry routes, ApiKeys keys, @Nullable KeysFile file, AuditLog audit) {
-        if (keys.own() == null && file != null) {
-            throw new IllegalArgumentException("a keys file requires a key for internal routes");
-        }
+            RouteRegistry routes,
+            Authenticator authenticator,
+            @Nullable KeysFile file,
+            AuditLog audit) {
         this.routes = routes;
-        this.keys = keys;
+        this.authenticator = authenticator;
         this.file = file;
         this.audit = audit;
     }
@@ -92,27 +89,25 @@ public final class ApiKeyFilter implements Filter {
         // Another spelling of an internal path must not be open to admin keys.
         RouteMatch normalized = routes.findNormalized(in);
         Access required = normalized.access() == Access.NODE ? Access.NODE : route.access();
-        Supplier<KeyGrant> authentication = authentication(route, in);
-        KeyGrant grant = authentication.get();
-        // A limited client must not see more on a public route by omitting its key.
-        boolean seesNothing = file != null && file.hasLimitedKey() && !grant.allows(Access.ANY);
-        var caller =
-                new Caller(
-                        seesNothing ? grant.withScope(KeyScope.NOTHING) : grant,
-                        in.getRemoteAddr(),
-                        file == null
-                                ? Revocation.NEVER
-                                : new Revocation(grant, file::reloads, authentication));
-        if (!grant.allows(required)) {
-            deny(in, out, caller, grant, required);
+        Authentication authentication;
+        try {
+            authentication = authenticator.authenticate(route, in);
+        } catch (HttpRejection unusable) {
+            authentication = new Authentication(KeyGrant.WRONG_KEY, Revocation.NEVER);
+            if (required != Access.PUBLIC) {
+                refuse(in, out, caller(authentication, required, in), unusable);
+                return;
+            }
+        }
+        Caller caller = caller(authentication, required, in);
+        if (!caller.grant().allows(Access.ANY) && required != Access.PUBLIC) {
+            refuseUnknownKey(in, out, caller, authentication.grant().equals(KeyGrant.NO_KEY));
             return;
         }
-        if (grant.scope().isLimited() && !servesLimitedKeys(route, normalized)) {
-            audit.denied(caller, action(in), 403);
-            String reason =
-                    "%s requires a key without limits, and the API key '%s' is limited to some data."
-                            .formatted(action(in), grant.name());
-            HttpErrors.write(in, out, new HttpRejection(403, ErrorCodes.FORBIDDEN, reason));
+        try {
+            authorize(caller, required, normalized, in);
+        } catch (HttpRejection refusal) {
+            refuse(in, out, caller, refusal);
             return;
         }
         int status = 500;
@@ -121,16 +116,35 @@ public final class ApiKeyFilter implements Filter {
             status = HttpErrors.status(in, out);
         } finally {
             // A request that matches no route is not an admin action.
-            boolean admin =
-                    caller.usedAdmin()
-                            || route.has(Trait.AUDITED)
-                            || (normalized.declared() && required == Access.ADMIN);
+            boolean adminRoute =
+                    route.has(Trait.AUDITED) || (normalized.declared() && required == Access.ADMIN);
             if (status == 401 || status == 403) {
-                audit.denied(caller, action(in), status);
-            } else if (admin && !caller.isAudited() && !route.has(Trait.UNAUDITED)) {
+                audit.denied(caller, action(in), status, null);
+            } else if (audit.records(caller, route, adminRoute)) {
                 audit.completed(caller, action(in), status);
             }
         }
+    }
+
+    private Caller caller(Authentication authentication, Access required, HttpServletRequest in) {
+        KeyGrant grant = authentication.grant();
+        // A limited client must not see more on a public route by omitting its key.
+        if (!grant.allows(Access.ANY) && authenticator.hasLimitedClients())
+            grant = grant.withScope(KeyScope.NOTHING);
+        return new Caller(grant, required, in.getRemoteAddr(), authentication.revocation());
+    }
+
+    private static void authorize(
+            Caller caller, Access required, RouteMatch normalized, HttpServletRequest in) {
+        RouteMatch route = RouteMatch.of(in);
+        if (!caller.grant().allows(required)) throw caller.forbidden(required, action(in));
+        if (caller.isLimited() && !servesLimitedKeys(route, normalized))
+            throw new HttpRejection(
+                    403,
+                    ErrorCodes.FORBIDDEN,
+                    "%s requires a key without limits, and %s is limited to some data."
+                            .formatted(action(in), caller.credential()));
+        Gateway.refuseLabelPolicy(route, in);
     }
 
     /** Another spelling of a path must not reach a handler that ignores the scope. */
@@ -140,25 +154,32 @@ public final class ApiKeyFilter implements Filter {
                         && (normalized.has(Trait.SCOPED) || !normalized.declared()));
     }
 
-    private void deny(
-            HttpServletRequest in,
-            HttpServletResponse out,
-            Caller caller,
-            KeyGrant grant,
-            Access required)
+    private void refuse(
+            HttpServletRequest in, HttpServletResponse out, Caller caller, HttpRejection refusal)
             throws IOException {
-        boolean validKey = grant.allows(Access.ANY);
-        audit.denied(caller, action(in), validKey ? 403 : 401);
-        if (validKey) {
-            HttpErrors.write(in, out, caller.forbidden(required, action(in)));
-        } else if (SeparatePort.of(in) != null) {
+        // Without a grant, only the reason identifies the credential.
+        String reason = caller.grant().allows(Access.ANY) ? null : refusal.reason();
+        audit.denied(caller, action(in), refusal.status(), reason);
+        if (refusal.status() == 401 && LogErrors.appliesTo(in)) {
+            LogErrors.send(
+                    in, out, new LogError(401, LogErrorCodes.INVALID_TOKEN, refusal.reason()));
+        } else {
+            HttpErrors.write(in, out, refusal);
+        }
+    }
+
+    private void refuseUnknownKey(
+            HttpServletRequest in, HttpServletResponse out, Caller caller, boolean absent)
+            throws IOException {
+        audit.denied(caller, action(in), 401, null);
+        if (SeparatePort.of(in) != null) {
             String reason =
-                    grant.equals(KeyGrant.NO_KEY)
+                    absent
                             ? "Must provide an API key or an Authorization bearer token"
                             : "Invalid API key";
-            HttpErrors.json(in, out, new HttpRejection(401, ErrorCodes.UNAUTHORIZED, reason));
+            HttpErrors.json(in, out, Authenticator.unauthorized(reason));
         } else if (LogErrors.appliesTo(in)) {
-            LogErrors.send(in, out, grant.equals(KeyGrant.NO_KEY) ? AUTH_REQUIRED : INVALID_TOKEN);
+            LogErrors.send(in, out, absent ? AUTH_REQUIRED : INVALID_TOKEN);
         } else {
             HttpErrors.error(in, out, new LynseError.Unauthorized("Unauthorized"));
         }
@@ -168,28 +189,5 @@ public final class ApiKeyFilter implements Filter {
     private static String action(HttpServletRequest request) {
         String action = request.getMethod() + " " + request.getRequestURI();
         return action.substring(0, Math.min(action.length(), ACTION_LENGTH_MAX));
-    }
-
-    /** The result keeps no reference to the request, which a WebSocket outlives. */
-    private Supplier<KeyGrant> authentication(RouteMatch route, HttpServletRequest request) {
-        if (keys.own() == null) return () -> KeyGrant.OPEN_SERVER;
-        SeparatePort port = SeparatePort.of(request);
-        String keyHeader = port == null ? null : port.keyHeader();
-        String bareKey = keyHeader == null ? null : request.getHeader(keyHeader);
-        if (bareKey != null) return () -> grantOf(List.of(bareKey));
-        String authorization = request.getHeader("Authorization");
-        if (authorization == null) return () -> KeyGrant.NO_KEY;
-        return () ->
-                ForwardedKey.authenticate(
-                        authorization, header -> grantOf(PresentedKeys.candidates(route, header)));
-    }
-
-    private KeyGrant grantOf(List<String> candidates) {
-        for (String key : candidates) {
-            if (keys.accepts(key)) return KeyGrant.PROCESS_KEY;
-            KeyGrant named = file == null ? null : file.find(key);
-            if (named != null) return named;
-        }
-        return KeyGrant.WRONG_KEY;
     }
 }

@@ -1,5 +1,11 @@
 package io.lynse.http.auth;
 
+import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RouteMatch;
+import io.lynse.http.routetable.Trait;
+import io.lynse.model.collection.CollectionName;
+
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -8,45 +14,77 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Logs admin requests and denied requests as {@code audit} events. Denials are limited per minute,
- * because a caller needs no key to cause them. The statuses 401 and 403 have separate limits, so
- * that callers without a key cannot hide the denials of a valid key.
+ * Logs requests as {@code audit} events. Denials are limited per minute, because a caller needs no
+ * key to cause them. Callers with and without a valid key have separate limits, so that the latter
+ * cannot hide the denials of a valid key.
  */
 public final class AuditLog {
+
+    /** The requests that are logged. Deletions by filter are logged at every level. */
+    public enum Level {
+        OFF,
+        /** Admin actions and denied requests. */
+        ADMIN,
+        /** Every request of a client to a route that needs a key. */
+        ALL
+    }
 
     static final int DENIALS_PER_MINUTE_MAX = 60;
 
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-    private final boolean enabled;
+    private final Level level;
     private final LongSupplier nanoClock;
     private final DenialLimit unauthenticated = new DenialLimit();
     private final DenialLimit forbidden = new DenialLimit();
 
-    public AuditLog(boolean enabled, LongSupplier nanoClock) {
-        this.enabled = enabled;
+    public AuditLog(Level level, LongSupplier nanoClock) {
+        this.level = level;
         this.nanoClock = nanoClock;
     }
 
-    void completed(Caller caller, String action, int status) {
-        if (enabled) event(caller, action, status < 400 ? "done" : "failed", status).log("audit");
+    /** Returns whether a request that was not denied needs a {@link #completed} event. */
+    boolean records(Caller caller, RouteMatch route, boolean adminRoute) {
+        AuditMarks marks = caller.marks();
+        if (marks.deletesByFilter()) return true;
+        if (level == Level.OFF || marks.isAudited()) return false;
+        if ((adminRoute || marks.isAdminAction()) && !route.has(Trait.UNAUDITED)) return true;
+        return level == Level.ALL
+                && route.access() != Access.PUBLIC
+                && route.access() != Access.NODE;
     }
 
-    void denied(Caller caller, String action, int status) {
-        if (!enabled) return;
-        DenialLimit limit = status == 401 ? unauthenticated : forbidden;
-        long suppressed = limit.admit(nanoClock.getAsLong());
+    void completed(Caller caller, String request, int status) {
+        String action = caller.marks().deletesByFilter() ? "delete_where" : request;
+        event(caller, action, status < 400 ? "done" : "failed", status).log("audit");
+    }
+
+    /**
+     * @param reason why a known credential is unusable, or null
+     */
+    void denied(Caller caller, String action, int status, @Nullable String reason) {
+        if (level == Level.OFF) return;
+        boolean validKey = status != 401 && caller.grant().allows(Access.ANY);
+        long suppressed =
+                validKey && level == Level.ALL
+                        ? 0
+                        : (validKey ? forbidden : unauthenticated).admit(nanoClock.getAsLong());
         if (suppressed < 0) return;
         LoggingEventBuilder event = event(caller, action, "denied", status);
+        if (reason != null) event = event.addKeyValue("reason", reason);
         if (suppressed > 0) event = event.addKeyValue("suppressed", suppressed);
         event.log("audit");
     }
 
     private static LoggingEventBuilder event(
             Caller caller, String action, String outcome, int status) {
-        return caller.describe(log.atInfo().addKeyValue("action", action))
-                .addKeyValue("outcome", outcome)
-                .addKeyValue("status", status);
+        LoggingEventBuilder event = caller.describe(log.atInfo().addKeyValue("action", action));
+        CollectionName target = caller.marks().collection();
+        if (target != null)
+            event =
+                    event.addKeyValue("database", target.database())
+                            .addKeyValue("collection", target.collection());
+        return event.addKeyValue("outcome", outcome).addKeyValue("status", status);
     }
 
     private static final class DenialLimit {

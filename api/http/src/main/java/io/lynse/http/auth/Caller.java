@@ -3,14 +3,15 @@ package io.lynse.http.auth;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.Access;
-import io.lynse.query.api.NamePatterns;
+import io.lynse.model.collection.CollectionName;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.Set;
 
 /** The sender of the HTTP request that the current thread serves. */
 public final class Caller {
@@ -18,106 +19,150 @@ public final class Caller {
     static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
 
     private final Revocation revocation;
+    private final AuditMarks marks = new AuditMarks();
+
+    /** The roles that the request has needed so far. They select its scope. */
+    private final Set<Access> roles = EnumSet.noneOf(Access.class);
+
     private KeyGrant grant;
+    private KeyScope scope;
+    private Allowance charged;
     private String address;
-    private boolean usedAdmin;
-    private boolean audited;
 
     Caller(KeyGrant grant, String address) {
-        this(grant, address, Revocation.NEVER);
+        this(grant, Access.PUBLIC, address, Revocation.NEVER);
     }
 
-    Caller(KeyGrant grant, String address, Revocation revocation) {
+    /**
+     * @param role the access that the request's route requires
+     */
+    Caller(KeyGrant grant, Access role, String address, Revocation revocation) {
         this.revocation = revocation;
         this.grant = grant;
         this.address = address;
-    }
-
-    /** Returns whether the caller's key has the role {@code admin}. */
-    public static boolean isAdmin() {
-        return CURRENT.get().grant.allows(Access.ADMIN);
+        roles.add(role);
+        scope = grant.scope(roles);
+        charged =
+                Objects.requireNonNullElse(grant.first(roles), grant.permissions().getFirst())
+                        .allowance();
     }
 
     /** Returns whether the caller may see the queries and the usage of other keys. */
     public static boolean isOperator() {
-        return isAdmin() && !scope().isLimited();
+        return !scope(Access.ADMIN).isLimited();
     }
 
-    /** Returns whether the caller's key has a role. */
+    /** Returns whether the caller has a role on any data. */
     static boolean has(Access role) {
-        return CURRENT.get().grant.allows(role);
+        return current().grant.allows(role);
     }
 
     /**
-     * Returns the data that the caller's key can reach.
+     * Returns the data that the request can reach: that on which the caller has the role of the
+     * route, and each role that the handler has {@linkplain #require required}.
      *
      * @throws IllegalStateException outside a request, so that work which moves to another thread
      *     fails instead of losing its limits
      */
     public static KeyScope scope() {
-        if (!CURRENT.isBound())
-            throw new IllegalStateException(
-                    "this thread serves no request; background work needs an unscoped backend");
-        return CURRENT.get().grant.scope();
+        return current().scope;
     }
 
-    /** Limits the rest of the request to those of the given streams that the key can reach. */
+    /** Returns the data on which the caller has a role, whatever the route. */
+    public static KeyScope scope(Access role) {
+        return current().grant.scope(Set.of(role));
+    }
+
+    /** Limits the rest of the request to those of the given streams that the caller can reach. */
     public static void limitToStreams(List<String> streams) {
-        NamePatterns reachable = scope().names(KeyScope.Kind.STREAM).intersect(streams);
-        Caller caller = CURRENT.get();
-        caller.grant =
-                caller.grant.withScope(new KeyScope(Map.of(KeyScope.Kind.STREAM, reachable), null));
+        Caller caller = current();
+        caller.grant = caller.grant.limitedToStreams(streams);
+        caller.scope = caller.grant.scope(caller.roles);
     }
 
     /** Returns the means to act as the current caller on another thread, during the request. */
     public static ScopedValue.Carrier binding() {
-        return ScopedValue.where(CURRENT, CURRENT.get());
+        return ScopedValue.where(CURRENT, current());
     }
 
-    /** Returns the name of the caller's key, as in the audit log. */
+    /**
+     * Returns the name to which the request is charged: that of the key, or of the token's first
+     * group that has the route's role.
+     */
     public static String keyName() {
-        return CURRENT.get().grant.name();
+        return current().charged.name();
+    }
+
+    /** Returns the quotas of {@link #keyName}. */
+    public static KeyQuota quota() {
+        return current().charged.quota();
+    }
+
+    /** Returns the allowance of the key, or those of all groups of the token. */
+    public static List<Allowance> allowances() {
+        return current().grant.permissions().stream().map(Permission::allowance).toList();
+    }
+
+    /** Returns the id of the token's user or of the gateway's tenant, or null for a plain key. */
+    public static @Nullable String subject() {
+        Subject subject = current().grant.subject();
+        return subject == null ? null : subject.id();
+    }
+
+    /** Returns whether a gateway sent the request for a tenant. */
+    public static boolean isGateway() {
+        return current().grant.gateway();
     }
 
     /** Returns the check of the caller's key, which stays usable after the request has ended. */
     public static Revocation revocation() {
-        return CURRENT.get().revocation;
+        return current().revocation;
     }
 
     /**
      * Checks the key again, in a request that is not a query and has no time limit.
      *
-     * @throws HttpRejection with status 403 if the key has been removed or narrowed
+     * @throws HttpRejection with status 403 if the key has expired, or been removed or narrowed
      */
     public static void requireUnrevokedKey() {
         if (revocation().hasOccurred())
             throw new HttpRejection(403, ErrorCodes.FORBIDDEN, Revocation.MESSAGE);
     }
 
-    public static KeyQuota quota() {
-        return CURRENT.get().grant.quota();
-    }
-
     /** Returns the address of the connection's peer. */
     public static String address() {
-        return CURRENT.get().address;
+        return current().address;
     }
 
     /** Returns the header with which to forward the caller's request to the leader. */
     public static String forwardedAuthorization(String authorization) {
-        return scope().isLimited() ? ForwardedKey.wrap(scope(), authorization) : authorization;
+        KeyGrant grant = current().grant;
+        return grant.hasLimits() ? ForwardedKey.wrap(grant, authorization) : authorization;
     }
 
     /**
-     * Checks a role that the request needs because of its body.
+     * Checks a role that the request needs because of its body, and limits the rest of the request
+     * to the data on which the caller has that role too.
      *
      * @param operation completes the sentence "... requires the role"
-     * @throws HttpRejection with status 403 if the caller's key lacks the role
+     * @throws HttpRejection with status 403 if the caller lacks the role
      */
     public static void require(Access role, String operation) {
-        Caller caller = CURRENT.get();
-        if (!caller.grant.allows(role)) throw caller.forbidden(role, operation);
-        caller.usedAdmin |= role == Access.ADMIN;
+        Caller caller = current();
+        var needed = EnumSet.of(role);
+        needed.addAll(caller.roles);
+        if (caller.grant.first(needed) == null) throw caller.forbidden(role, operation);
+        caller.roles.add(role);
+        caller.scope = caller.grant.scope(needed);
+        if (role == Access.ADMIN) caller.marks.markAdminAction();
+    }
+
+    /**
+     * Like {@link #require}, for a request that reads some data and changes other data. The request
+     * keeps its scope, so the change must check {@link #scope(Access)}.
+     */
+    public static void requireOnAnyData(Access role, String operation) {
+        if (!has(role)) throw current().forbidden(role, operation);
     }
 
     /**
@@ -125,7 +170,17 @@ public final class Caller {
      * process audits it with the client's address. Has no effect outside a request.
      */
     public static void forwardsAdminAction() {
-        if (CURRENT.isBound() && isAdmin()) CURRENT.get().usedAdmin = true;
+        if (CURRENT.isBound() && has(Access.ADMIN)) current().marks.markAdminAction();
+    }
+
+    /** Records that the request deletes data by a filter, which is audited with any outcome. */
+    public static void deletesByFilter(CollectionName collection) {
+        current().marks.markDeletionByFilter(collection);
+    }
+
+    /** Records a collection that the request uses, for the audit log. */
+    public static void uses(CollectionName collection) {
+        current().marks.markUse(collection);
     }
 
     /**
@@ -134,83 +189,92 @@ public final class Caller {
      */
     public static LoggingEventBuilder attribute(LoggingEventBuilder event) {
         if (!CURRENT.isBound()) return event;
-        CURRENT.get().audited = true;
-        return CURRENT.get().describe(event);
+        current().marks.markAudited();
+        return current().describe(event);
     }
 
     /** Describes the caller to another process, for {@link #actFor}. Does not contain the key. */
     public static String delegation() {
-        Caller caller = CURRENT.get();
-        String roles =
-                caller.grant.granted().stream().map(Access::name).collect(Collectors.joining(","));
-        String text = roles + " " + caller.address + " " + caller.grant.name();
-        // An older release would ignore the scope, but it rejects a text without spaces.
-        return scope().isLimited() ? (text + " " + scope().text()).replace(' ', ';') : text;
+        return new Delegation(current().grant, address()).text();
     }
 
     /**
-     * Returns a {@link #delegation} that fits into a header. It keeps only the name, the address
-     * and {@link #isOperator}, so it must not be used for a route that reads data.
+     * Returns a {@link #delegation} that fits into a header. It keeps only the names, the subject,
+     * the address and {@link #isOperator}, so it must not be used for a route that reads data.
      */
     public static String identityDelegation() {
-        return (isOperator() ? Access.ADMIN : Access.ANY).name()
-                + " "
-                + address()
-                + " "
-                + keyName();
+        KeyGrant grant = current().grant;
+        Set<Access> role = Set.of(isOperator() ? Access.ADMIN : Access.ANY);
+        List<Permission> names =
+                grant.permissions().stream()
+                        .map(each -> Permission.unlimited(each.name(), role))
+                        .toList();
+        var identity = new KeyGrant(names, grant.subject(), grant.expiry(), grant.gateway());
+        return new Delegation(identity, address()).text();
     }
 
     /**
      * Makes the later role checks and audit events of an internal request apply to the client for
      * which another process sent it.
      *
-     * @param delegation the result of {@link #delegation} in that process
+     * @param text the result of {@link #delegation} in that process
      * @throws HttpRejection if the request has no key of the process, or the text is malformed
      */
-    public static void actFor(String delegation) {
+    public static void actFor(String text) {
         require(Access.NODE, "Acting for another caller");
-        String[] parts = delegation.replace(';', ' ').split(" ", 4);
-        if (parts.length < 3)
-            throw new HttpRejection(
-                    400,
-                    ErrorCodes.INVALID_ARGUMENT,
-                    "caller: expected roles, an address and a name");
-        var granted = EnumSet.allOf(Access.class);
-        granted.removeIf(role -> !("," + parts[0] + ",").contains("," + role.name() + ","));
-        Caller caller = CURRENT.get();
+        Delegation delegation;
         try {
-            caller.grant =
-                    new KeyGrant(
-                            parts[2],
-                            granted,
-                            KeyScope.parse(parts.length > 3 ? parts[3] : ""),
-                            KeyQuota.NONE);
-        } catch (IllegalArgumentException invalid) {
+            delegation = Delegation.parse(text);
+        } catch (IllegalArgumentException malformed) {
             throw new HttpRejection(
-                    400, ErrorCodes.INVALID_ARGUMENT, "caller: the scope is invalid");
+                    400, ErrorCodes.INVALID_ARGUMENT, "caller: " + malformed.getMessage());
         }
-        caller.address = parts[1];
+        Caller caller = current();
+        caller.grant = delegation.grant();
+        caller.address = delegation.address();
+        caller.charged = caller.grant.permissions().getFirst().allowance();
+        caller.roles.clear();
+        caller.scope = caller.grant.scope(caller.roles);
+    }
+
+    static Caller current() {
+        if (!CURRENT.isBound())
+            throw new IllegalStateException(
+                    "this thread serves no request; background work needs an unscoped backend");
+        return CURRENT.get();
+    }
+
+    KeyGrant grant() {
+        return grant;
+    }
+
+    boolean isLimited() {
+        return scope.isLimited();
+    }
+
+    AuditMarks marks() {
+        return marks;
     }
 
     LoggingEventBuilder describe(LoggingEventBuilder event) {
-        return event.addKeyValue("key", grant.name()).addKeyValue("address", address);
+        event = event.addKeyValue("key", charged.name()).addKeyValue("address", address);
+        Subject subject = grant.subject();
+        if (subject == null || subject.id().isEmpty()) return event;
+        return event.addKeyValue(grant.gateway() ? "tenant" : "subject", subject.id());
+    }
+
+    /** Names the credential, for an error message. */
+    String credential() {
+        return grant.isToken() ? "the token" : "the API key '" + charged.name() + "'";
     }
 
     HttpRejection forbidden(Access missing, String operation) {
         String reason =
                 missing == Access.NODE
-                        ? "%s is an internal route, which accepts no key from the keys file."
+                        ? "%s is an internal route, which accepts no key from the keys file, and no token."
                                 .formatted(operation)
-                        : "%s requires the role '%s', which the API key '%s' does not have."
-                                .formatted(operation, missing.label(), grant.name());
+                        : "%s requires the role '%s', which %s does not have."
+                                .formatted(operation, missing.label(), credential());
         return new HttpRejection(403, ErrorCodes.FORBIDDEN, reason);
-    }
-
-    boolean usedAdmin() {
-        return usedAdmin;
-    }
-
-    boolean isAudited() {
-        return audited;
     }
 }

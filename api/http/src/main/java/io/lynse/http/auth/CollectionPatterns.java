@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,30 @@ record CollectionPatterns(List<List<String>> patterns) {
                         : Stream.of(text.split(",", -1))
                                 .map(CollectionPatterns::literals)
                                 .toList());
+    }
+
+    /**
+     * Returns at least one set, and as many as the limit of patterns requires. Together they match
+     * exactly the given names. A text that no collection can have, such as {@code *}, is left out.
+     */
+    static List<CollectionPatterns> ofNames(List<String> names) {
+        List<CollectionPatterns> sets =
+                names.stream()
+                        .filter(CollectionPatterns::isLiteral)
+                        .map(List::of)
+                        .gather(Gatherers.windowFixed(PATTERNS_MAX))
+                        .map(CollectionPatterns::new)
+                        .toList();
+        return sets.isEmpty() ? List.of(new CollectionPatterns(List.of())) : sets;
+    }
+
+    /** Another process reads the name from its {@link #text}, and must get the same name. */
+    private static boolean isLiteral(String name) {
+        try {
+            return literals(encode(List.of(name))).equals(List.of(name));
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
     }
 
     private static List<String> literals(String pattern) {

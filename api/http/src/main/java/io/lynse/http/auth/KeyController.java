@@ -7,11 +7,12 @@ import io.lynse.http.routetable.Trait;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
-/** Describes the caller's own key, so that the console offers only what the key may use. */
+/** Describes the caller's own key or token, so that the console offers only what it may use. */
 @RestController
 public final class KeyController {
 
@@ -20,27 +21,38 @@ public final class KeyController {
             access = Access.ANY,
             traits = {Trait.SCOPED, Trait.LOAD_CONTROL, Trait.EVERY_NODE, Trait.DURING_RESTORE})
     Map<String, Object> describe() {
-        List<String> roles =
-                Stream.of(Access.READ, Access.WRITE, Access.ADMIN)
-                        .filter(Caller::has)
-                        .map(Access::label)
-                        .toList();
-        return Map.of(
-                "data",
-                Map.of(
-                        "name",
-                        Caller.keyName(),
-                        "roles",
-                        roles,
-                        "limited",
-                        Caller.scope().isLimited(),
-                        "has_streams",
-                        reaches(KeyScope.Kind.STREAM),
-                        "has_databases",
-                        reaches(KeyScope.Kind.DATABASE)));
+        var data = new LinkedHashMap<String, Object>();
+        data.put("name", Caller.keyName());
+        data.put("roles", roles());
+        data.put("limited", Caller.scope(Access.PUBLIC).isLimited());
+        data.put("has_streams", reaches(KeyScope.Kind.STREAM));
+        data.put("has_databases", reaches(KeyScope.Kind.DATABASE));
+        KeyGrant grant = Caller.current().grant();
+        Subject subject = grant.subject();
+        if (subject != null) {
+            data.put("subject", subject.id());
+            data.put("display_name", subject.displayName());
+        }
+        if (!grant.expiry().equals(KeyGrant.NO_EXPIRY))
+            data.put("expires_at", grant.expiry().toString());
+        return Map.of("data", data);
+    }
+
+    /** Lists {@code monitor} only if it adds something to {@code read}. */
+    private static List<String> roles() {
+        var roles = new ArrayList<String>();
+        for (Access role : List.of(Access.READ, Access.WRITE, Access.ADMIN)) {
+            if (Caller.has(role)) roles.add(role.label());
+        }
+        if (!Caller.scope(Access.MONITOR).isLimited() && Caller.scope(Access.READ).isLimited())
+            roles.add(Access.MONITOR.label());
+        return roles;
     }
 
     private static boolean reaches(KeyScope.Kind kind) {
-        return !Caller.scope().isLimited() || Caller.scope().limits().containsKey(kind);
+        KeyScope scope = Caller.scope();
+        return !scope.isLimited()
+                || (!scope.limits().equals(KeyScope.NOTHING.limits())
+                        && scope.limits().containsKey(kind));
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.http.auth;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.collection.CollectionName;
+import io.lynse.model.logs.StreamPattern;
 import io.lynse.query.api.NamePatterns;
 
 import org.jspecify.annotations.Nullable;
@@ -16,14 +17,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The data that a key can reach.
+ * The data that a key or a token can reach.
  *
  * @param limits empty for an unlimited key; a limited key reaches nothing of a kind that is absent
- * @param collections the collections in each of the key's databases, or null for all of them
+ * @param collections the reachable collections, or empty for all those of the databases. Only a
+ *     {@link #union} has several sets.
+ * @param ofToken whether a refusal addresses the holder of a token, who has no line in the keys
+ *     file
  */
-public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatterns collections) {
-    static final KeyScope UNLIMITED = new KeyScope(Map.of(), null);
-    static final KeyScope NOTHING = new KeyScope(Map.of(Kind.DATABASE, NamePatterns.NONE), null);
+public record KeyScope(
+        Map<Kind, NamePatterns> limits, List<CollectionSet> collections, boolean ofToken) {
+    static final KeyScope UNLIMITED = of(Map.of(), null);
+    static final KeyScope NOTHING = of(Map.of(Kind.DATABASE, NamePatterns.NONE), null);
+
+    /**
+     * The same collections in each of some databases.
+     *
+     * @param names null for all collections
+     */
+    record CollectionSet(NamePatterns databases, @Nullable CollectionPatterns names) {
+        boolean contains(CollectionName name) {
+            return databases.matches(name.database())
+                    && (names == null || names.matches(name.collection()));
+        }
+
+        boolean covers(CollectionSet other) {
+            if (other.databases.equals(NamePatterns.NONE)) return true;
+            return KeyScope.covers(databases, other.databases)
+                    && (names == null || (other.names != null && names.covers(other.names)));
+        }
+    }
 
     /** A kind of named data. */
     public enum Kind {
@@ -55,10 +78,77 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
     }
 
     public KeyScope {
-        if (collections != null && !limits.containsKey(Kind.DATABASE))
+        limits = Map.copyOf(limits);
+        collections = List.copyOf(collections);
+    }
+
+    private static KeyScope of(Map<Kind, NamePatterns> limits, @Nullable CollectionPatterns names) {
+        if (names == null) return new KeyScope(limits, List.of(), false);
+        NamePatterns databases = limits.get(Kind.DATABASE);
+        if (databases == null)
             throw new IllegalArgumentException(
                     "collections= needs databases=, which lists the databases of the collections");
-        limits = Map.copyOf(limits);
+        return new KeyScope(limits, List.of(new CollectionSet(databases, names)), false);
+    }
+
+    static KeyScope ofStreams(NamePatterns streams) {
+        return of(Map.of(Kind.STREAM, streams), null);
+    }
+
+    /** Returns the scope of one whole database. The name is not a pattern. */
+    public static KeyScope ofDatabase(String database) {
+        return of(Map.of(Kind.DATABASE, NamePatterns.ALL.intersect(List.of(database))), null);
+    }
+
+    /**
+     * Returns one or more scopes that together reach exactly the given collections. No name is a
+     * pattern.
+     */
+    public static List<KeyScope> ofCollections(String database, List<String> names) {
+        Map<Kind, NamePatterns> limits = ofDatabase(database).limits;
+        return CollectionPatterns.ofNames(names).stream().map(part -> of(limits, part)).toList();
+    }
+
+    /** Returns whether the {@link #union} of these scopes is within the limit of patterns. */
+    static boolean canUnite(List<KeyScope> scopes) {
+        return scopes.size() == 1
+                || Stream.of(Kind.values())
+                        .allMatch(
+                                kind -> patterns(scopes, kind).size() <= NamePatterns.PATTERNS_MAX);
+    }
+
+    /** Returns the data that at least one of the scopes reaches. */
+    static KeyScope union(List<KeyScope> scopes) {
+        if (scopes.size() == 1) return scopes.getFirst();
+        if (scopes.isEmpty()) return NOTHING;
+        if (!scopes.stream().allMatch(KeyScope::isLimited)) return UNLIMITED;
+        var limits = new EnumMap<Kind, NamePatterns>(Kind.class);
+        for (Kind kind : Kind.values()) {
+            if (scopes.stream().anyMatch(scope -> scope.limits.containsKey(kind)))
+                limits.put(kind, new NamePatterns(patterns(scopes, kind)));
+        }
+        List<CollectionSet> sets =
+                scopes.stream().anyMatch(KeyScope::limitsCollections)
+                        ? scopes.stream().flatMap(scope -> scope.collectionSets().stream()).toList()
+                        : List.of();
+        return new KeyScope(limits, sets, false);
+    }
+
+    private static List<StreamPattern> patterns(List<KeyScope> scopes, Kind kind) {
+        return scopes.stream()
+                .flatMap(scope -> scope.names(kind).patterns().stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<CollectionSet> collectionSets() {
+        return limitsCollections()
+                ? collections
+                : List.of(new CollectionSet(names(Kind.DATABASE), null));
+    }
+
+    KeyScope asScopeOfToken() {
+        return new KeyScope(limits, collections, true);
     }
 
     /** Returns whether a word of the keys file is a list of names. */
@@ -94,25 +184,17 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
                 if (collections != null) throw repeated(CollectionPatterns.PREFIX);
                 collections = parseList(CollectionPatterns.PREFIX, word, CollectionPatterns::parse);
             } else {
-                throw new IllegalArgumentException(
-                        "expected NAME ROLES KEY, followed only by databases=, collections=,"
-                                + " streams=, lookups= or queries= with a list that has no spaces,"
-                                + " or by requests_per_second=, concurrent_queries= or"
-                                + " ingest_bytes_per_second=; found the word "
-                                + UnknownWords.quote(word, limitNames()));
+                throw new IllegalArgumentException("expected only lists of names");
             }
         }
-        return new KeyScope(limits, collections);
+        return of(limits, collections);
     }
 
-    private static List<String> limitNames() {
-        Stream<String> prefixes =
-                Stream.concat(
-                        Stream.of(Kind.values()).map(kind -> kind.prefix),
-                        Stream.of(CollectionPatterns.PREFIX));
+    /** Returns the start of each word that {@link #parse} reads. */
+    static List<String> listPrefixes() {
         return Stream.concat(
-                        prefixes.map(prefix -> prefix.replace("=", "")),
-                        Stream.of(KeyQuota.Kind.values()).map(KeyQuota.Kind::label))
+                        Stream.of(Kind.values()).map(kind -> kind.prefix),
+                        Stream.of(CollectionPatterns.PREFIX))
                 .toList();
     }
 
@@ -137,23 +219,25 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
                         .filter(limits::containsKey)
                         .map(kind -> kind.prefix + names(kind).text())
                         .collect(Collectors.joining(" "));
-        return collections == null
-                ? lists
-                : lists + " " + CollectionPatterns.PREFIX + collections.text();
+        if (collections.size() > 1) throw new IllegalStateException("a union has no text");
+        CollectionPatterns names = collectionSets().getFirst().names();
+        return names == null ? lists : lists + " " + CollectionPatterns.PREFIX + names.text();
     }
 
     /** Returns whether this scope includes all data of another. */
     boolean covers(KeyScope other) {
         if (!isLimited()) return true;
         if (!other.isLimited()) return false;
-        // If a pattern is matched as a name, only a wildcard can match its wildcard.
         for (Kind kind : Kind.values()) {
-            if (!other.names(kind).patterns().stream()
-                    .allMatch(pattern -> names(kind).matches(pattern.text()))) return false;
+            if (!covers(names(kind), other.names(kind))) return false;
         }
-        if (collections == null || other.names(Kind.DATABASE).equals(NamePatterns.NONE))
-            return true;
-        return other.collections != null && collections.covers(other.collections);
+        return other.collectionSets().stream()
+                .allMatch(needed -> collectionSets().stream().anyMatch(own -> own.covers(needed)));
+    }
+
+    /** If a pattern is matched as a name, only a wildcard can match its wildcard. */
+    private static boolean covers(NamePatterns own, NamePatterns other) {
+        return other.patterns().stream().allMatch(pattern -> own.matches(pattern.text()));
     }
 
     public boolean isLimited() {
@@ -170,9 +254,15 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
 
     /** Returns why a name is outside the scope, or null. The data need not exist. */
     public @Nullable String refusal(Kind kind, String name) {
-        if (allows(kind, name)) return null;
+        return allows(kind, name) ? null : refusal(kind.noun, name, kind.prefix);
+    }
+
+    private String refusal(String noun, String name, String list) {
+        if (ofToken)
+            return "The token has no access to the %s '%s', or lacks a role there that the request needs."
+                    .formatted(noun, name);
         return "The API key has no access to the %s '%s'. Use another key, or add the name to %s in the keys file."
-                .formatted(kind.noun, name, kind.prefix);
+                .formatted(noun, name, list);
     }
 
     /** Throws {@link HttpRejection} with status 403 if a name is outside the scope. */
@@ -183,13 +273,22 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
 
     /** Returns whether the key reaches only some collections of its databases. */
     public boolean limitsCollections() {
-        return collections != null;
+        return !collections.isEmpty();
     }
 
     /** Returns whether the key may use the name of a collection or an alias. */
     public boolean allows(CollectionName name) {
-        return allows(Kind.DATABASE, name.database())
-                && (collections == null || collections.matches(name.collection()));
+        if (collections.isEmpty()) return allows(Kind.DATABASE, name.database());
+        for (CollectionSet set : collections) {
+            if (set.contains(name)) return true;
+        }
+        return false;
+    }
+
+    /** Returns whether the key reaches every collection of a database. */
+    public boolean allowsWholeDatabase(String database) {
+        return collectionSets().stream()
+                .anyMatch(set -> set.names() == null && set.databases().matches(database));
     }
 
     /** Throws {@link HttpRejection} with status 403 if a name is outside the scope. */
@@ -199,14 +298,13 @@ public record KeyScope(Map<Kind, NamePatterns> limits, @Nullable CollectionPatte
         throw new HttpRejection(
                 403,
                 ErrorCodes.FORBIDDEN,
-                "The API key has no access to the collection or alias '%s'. Use another key, or add the name to collections= in the keys file."
-                        .formatted(name.collection()));
+                refusal("collection or alias", name.collection(), CollectionPatterns.PREFIX));
     }
 
     /** Throws {@link HttpRejection} with status 403 unless the key reaches a whole database. */
     public void requireWholeDatabase(String database) {
         require(Kind.DATABASE, database);
-        if (collections == null) return;
+        if (allowsWholeDatabase(database)) return;
         throw new HttpRejection(
                 403,
                 ErrorCodes.FORBIDDEN,

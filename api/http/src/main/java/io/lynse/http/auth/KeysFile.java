@@ -101,8 +101,8 @@ public final class KeysFile implements AutoCloseable {
         }
     }
 
-    @Nullable KeyGrant find(String presented) {
-        return keys.find(presented);
+    NamedKeys keys() {
+        return keys;
     }
 
     long reloads() {
@@ -116,10 +116,6 @@ public final class KeysFile implements AutoCloseable {
 
     String fingerprint() {
         return keys.fingerprint();
-    }
-
-    boolean hasLimitedKey() {
-        return keys.hasLimitedKey();
     }
 
     @Override

@@ -23,7 +23,7 @@ final class UnknownWords {
         if (parts.matches()) {
             String name = parts.group(1);
             boolean shortAssignment =
-                    word.length() < NamedKeys.KEY_LENGTH_MIN && word.matches("[a-z_]+=[^=]+");
+                    word.length() < KeyLine.KEY_LENGTH_MIN && word.matches("[a-z_]+=[^=]+");
             if (shortAssignment
                     || known.stream()
                             .anyMatch(each -> Spelling.isWithin(TYPING_ERRORS_MAX, name, each))) {

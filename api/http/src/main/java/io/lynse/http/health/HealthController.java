@@ -51,7 +51,7 @@ public final class HealthController implements ApplicationListener<ContextClosed
     }
 
     @GetMapping("/api/v1/cluster/health")
-    @RoutePolicy(access = Access.READ)
+    @RoutePolicy(access = Access.MONITOR)
     ResponseEntity<Map<String, Object>> health(HttpServletRequest request) {
         return respond(new QueryParameters(request.getQueryString()));
     }

@@ -28,7 +28,7 @@ public final class HistoryController {
     }
 
     @GetMapping("/api/v1/cluster/events")
-    @RoutePolicy(access = Access.READ)
+    @RoutePolicy(access = Access.MONITOR)
     Map<String, Object> events(HttpServletRequest request) {
         LogParameters parameters = LogParameters.ofQueryString(request);
         int limit = (int) parameters.integer("limit", DEFAULT_LIMIT, 1, EventHistory.EVENTS_MAX);
@@ -44,7 +44,7 @@ public final class HistoryController {
     }
 
     @GetMapping("/api/v1/cluster/activity")
-    @RoutePolicy(access = Access.READ)
+    @RoutePolicy(access = Access.MONITOR)
     Map<String, Object> activity(HttpServletRequest request) {
         long since = LogParameters.ofQueryString(request).integer("since", 0, 0, Long.MAX_VALUE);
         var data = new LinkedHashMap<String, Object>();

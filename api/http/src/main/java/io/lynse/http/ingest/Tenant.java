@@ -32,7 +32,8 @@ public final class Tenant {
         return parse(request.getHeader(HEADER));
     }
 
-    static List<String> parse(@Nullable String header) {
+    /** Like {@link #streams}, for the value of the header. */
+    public static List<String> parse(@Nullable String header) {
         if (header == null || header.isEmpty()) return List.of();
         List<String> tenants = Stream.of(header.split("\\|", -1)).distinct().toList();
         if (tenants.equals(List.of(NO_TENANT))) return List.of();

@@ -129,7 +129,7 @@ final class QueryRoutes {
             RowSink sink) {
         if (!request.getMethod().equals("POST") || !queries.writesLookups(query))
             return gate.run(deadline -> queries.run(query, offset, limit, sink, deadline));
-        Caller.require(Access.WRITE, "The command outputlookup");
+        Caller.requireOnAnyData(Access.WRITE, "The command outputlookup");
         parameters.requireStrict(request);
         if (parameters.flag("dry_run"))
             throw LogErrors.validation(

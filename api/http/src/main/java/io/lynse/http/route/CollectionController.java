@@ -148,7 +148,8 @@ final class CollectionController {
                                 properties,
                                 embedder,
                                 () -> !dropIfExists && hasRows(name, deadline)));
-        if (!isAlias && (Caller.isAdmin() || dropIfExists || !exists(name))) {
+        if (!isAlias
+                && (Caller.scope(Access.ADMIN).allows(name) || dropIfExists || !exists(name))) {
             Caller.require(Access.ADMIN, "Creating or replacing a collection");
             info = catalog.openCollection(name, spec, dropIfExists, deadline);
             context.audit("required_collection", name);

@@ -3,6 +3,7 @@ package io.lynse.http.route;
 import io.lynse.backend.CatalogOperations;
 import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.KeyScope;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.StrictRequest;
 import io.lynse.http.routetable.Access;
@@ -46,7 +47,8 @@ final class DatabaseController {
         String name = body.database();
         boolean dropIfExists = body.flag("drop_if_exists", false);
         // Clients also use this route to open an existing database, which any key may do.
-        if (Caller.isAdmin() || dropIfExists || !catalog.databaseExists(name)) {
+        boolean isAdmin = Caller.scope(Access.ADMIN).allows(KeyScope.Kind.DATABASE, name);
+        if (isAdmin || dropIfExists || !catalog.databaseExists(name)) {
             Caller.require(Access.ADMIN, "Creating or replacing a database");
             if (dropIfExists) {
                 REPLACEMENT.checkQuery(request.getQueryString());

@@ -8,6 +8,8 @@ public enum Access {
     PUBLIC,
     /** A valid key with any role. */
     ANY,
+    /** The role {@code monitor}, which {@code read} includes. Such a route shows no stored data. */
+    MONITOR,
     /** The role {@code read}. */
     READ,
     /** The role {@code write}, which does not include {@code read}. */

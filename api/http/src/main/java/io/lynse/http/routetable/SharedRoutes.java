@@ -1,6 +1,7 @@
 package io.lynse.http.routetable;
 
 import static io.lynse.http.routetable.Access.ADMIN;
+import static io.lynse.http.routetable.Access.MONITOR;
 import static io.lynse.http.routetable.Access.NODE;
 import static io.lynse.http.routetable.Access.PUBLIC;
 import static io.lynse.http.routetable.Access.READ;
@@ -25,9 +26,9 @@ final class SharedRoutes {
             List.of(
                     Route.get("/healthz", PUBLIC, EVERY_NODE, DURING_RESTORE, ALL_METHODS),
                     Route.get("/readyz", PUBLIC, EVERY_NODE, DURING_RESTORE, ALL_METHODS),
-                    Route.get("/metrics", READ, EVERY_NODE, DURING_RESTORE),
-                    Route.get("/meters", READ, EVERY_NODE, DURING_RESTORE),
-                    new Route(List.of("GET"), RoutePath.regex("/meters/[^/]+"), READ, Set.of()),
+                    Route.get("/metrics", MONITOR, EVERY_NODE, DURING_RESTORE),
+                    Route.get("/meters", MONITOR, EVERY_NODE, DURING_RESTORE),
+                    new Route(List.of("GET"), RoutePath.regex("/meters/[^/]+"), MONITOR, Set.of()),
                     Route.post(GrpcWeb.PATH + "/{service}/{method}", NODE),
                     new Route(
                             List.of("POST"),
@@ -42,8 +43,8 @@ final class SharedRoutes {
      */
     static final List<Route> OF_COORDINATORS =
             List.of(
-                    Route.get("/cluster_info", READ, EVERY_NODE, DURING_RESTORE),
-                    Route.get("/coordinator_status", READ, EVERY_NODE, DURING_RESTORE),
+                    Route.get("/cluster_info", MONITOR, EVERY_NODE, DURING_RESTORE),
+                    Route.get("/coordinator_status", MONITOR, EVERY_NODE, DURING_RESTORE),
                     Route.post("/cluster/restore-status", READ),
                     Route.post("/cluster/add-group", ADMIN),
                     Route.post("/cluster/add-replica", ADMIN),

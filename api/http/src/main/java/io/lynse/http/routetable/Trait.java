@@ -33,6 +33,11 @@ public enum Trait {
      * the scoped backends, or checks the caller's scope itself. Other routes refuse such a key.
      */
     SCOPED,
+    /**
+     * The route concerns a collection's indexes, snapshots or shards. A token that is limited to
+     * the points of a collection does not reach it here.
+     */
+    BEYOND_POINTS,
     /** The route is served while a restore is incomplete. */
     DURING_RESTORE,
 

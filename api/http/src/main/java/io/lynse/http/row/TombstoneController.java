@@ -78,6 +78,7 @@ final class TombstoneController {
         // The number of matching rows reveals field values.
         Caller.require(Access.READ, "Deleting by filter");
         CollectionName name = body.collection();
+        Caller.deletesByFilter(name);
         Ids ids = body.idsOrNull("ids");
         long deleted = 0;
         if (ids == null) {
@@ -87,7 +88,6 @@ final class TombstoneController {
         } else {
             catalog.describeCollection(name);
         }
-        context.audit("delete_where", name);
         return Envelope.of(name).with("status", "ok").with("deleted", deleted);
     }
 

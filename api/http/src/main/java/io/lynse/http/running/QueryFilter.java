@@ -63,6 +63,7 @@ public final class QueryFilter implements Filter {
             query =
                     registry.register(
                             Caller.keyName(),
+                            Caller.subject(),
                             Caller.quota(),
                             Caller.revocation(),
                             Caller.address(),

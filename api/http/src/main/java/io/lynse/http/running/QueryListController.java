@@ -53,7 +53,7 @@ public final class QueryListController {
         var byId = new LinkedHashMap<@Nullable Object, Map<String, Object>>();
         others.values().forEach(query -> byId.put(query.get("id"), query));
         registry.queries().stream()
-                .filter(query -> viewer.sees(query.key()))
+                .filter(query -> viewer.sees(query.key(), query.subject()))
                 .sorted(Comparator.comparingLong(RunningQuery::startNanos))
                 .limit(QUERIES_MAX)
                 .forEach(query -> byId.put(query.id(), toJson(query)));
@@ -106,6 +106,7 @@ public final class QueryListController {
         json.put("age_ms", query.age().toMillis());
         json.put("memory_bytes", query.control().memoryBytes());
         json.put("key", query.key());
+        json.computeIfAbsent("subject", _ -> query.subject());
         json.put("address", query.address());
         json.put("route", query.route());
         json.computeIfAbsent("database", _ -> details.database());

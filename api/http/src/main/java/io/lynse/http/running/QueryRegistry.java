@@ -8,6 +8,8 @@ import io.lynse.http.auth.UsageRegistry;
 import io.lynse.model.request.QueryControl;
 import io.lynse.task.PeriodicTask;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -55,6 +57,7 @@ public final class QueryRegistry implements AutoCloseable {
      */
     RunningQuery register(
             String key,
+            @Nullable String subject,
             KeyQuota quota,
             Revocation revocation,
             String address,
@@ -65,6 +68,7 @@ public final class QueryRegistry implements AutoCloseable {
         var query =
                 new RunningQuery(
                         key,
+                        subject,
                         revocation,
                         address,
                         route,
@@ -87,7 +91,7 @@ public final class QueryRegistry implements AutoCloseable {
     public <T> T runBackground(
             String owner, String origin, String text, Function<QueryControl, T> work) {
         RunningQuery query =
-                register(owner, KeyQuota.NONE, Revocation.NEVER, "", origin, () -> false);
+                register(owner, null, KeyQuota.NONE, Revocation.NEVER, "", origin, () -> false);
         try {
             return ScopedValue.where(RunningQuery.CURRENT, query)
                     .call(
@@ -107,7 +111,7 @@ public final class QueryRegistry implements AutoCloseable {
     /** Cancels a query, and returns whether the viewer sees it here. Does not wait for its end. */
     boolean cancel(String id, Viewer viewer) {
         for (RunningQuery query : running) {
-            if (!query.id().equals(id) || !viewer.sees(query.key())) continue;
+            if (!query.id().equals(id) || !viewer.sees(query.key(), query.subject())) continue;
             query.control().cancel(viewer.isOperator() ? CANCELLED : CANCELLED_BY_OWNER);
             return true;
         }

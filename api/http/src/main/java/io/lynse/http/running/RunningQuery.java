@@ -28,6 +28,7 @@ public final class RunningQuery {
     private final long number = ThreadLocalRandom.current().nextLong();
     private final long startNanos = System.nanoTime();
     private final QueryControl control;
+    private final @Nullable String subject;
     private final Revocation revocation;
     private final String address;
     private final String route;
@@ -45,12 +46,14 @@ public final class RunningQuery {
      */
     RunningQuery(
             String key,
+            @Nullable String subject,
             Revocation revocation,
             String address,
             String route,
             BooleanSupplier clientLeft,
             Consumer<RunningQuery> onEnd) {
         this.control = new QueryControl(key);
+        this.subject = subject;
         this.revocation = revocation;
         this.address = address;
         this.route = route;
@@ -98,6 +101,11 @@ public final class RunningQuery {
     /** Returns the name of the caller's API key. */
     public String key() {
         return control.owner();
+    }
+
+    /** Returns the user of the caller's token or the tenant of a gateway, or null. */
+    @Nullable String subject() {
+        return subject;
     }
 
     /** Marks the time in which the query waits for a slot. */

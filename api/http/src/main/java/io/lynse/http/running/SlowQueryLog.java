@@ -41,6 +41,7 @@ record SlowQueryLog(Duration threshold) {
                     event.addKeyValue("store_gets", reads.gets())
                             .addKeyValue("store_bytes", reads.bytes());
         }
+        event = addIfPresent(event, "subject", query.subject());
         addIfPresent(event, "query", details.text())
                 .addKeyValue("millis", age.toMillis())
                 .addKeyValue("query_id", query.id())

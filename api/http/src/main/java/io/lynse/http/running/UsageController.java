@@ -1,8 +1,11 @@
 package io.lynse.http.running;
 
+import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyUsage;
 import io.lynse.http.auth.UsageRegistry;
+import io.lynse.http.error.ErrorCodes;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -41,6 +44,11 @@ public final class UsageController {
             access = Access.ANY,
             traits = {Trait.SCOPED, Trait.LOAD_CONTROL})
     Map<String, Object> usage(HttpServletRequest request) {
+        if (Caller.isGateway())
+            throw new HttpRejection(
+                    403,
+                    ErrorCodes.FORBIDDEN,
+                    "The usage of a gateway's key covers all its tenants. Use an operator's key.");
         Viewer viewer = Viewer.resolve(request);
         QueryPeers.Replies<Map<String, Object>> others =
                 peers.get().select(request.getQueryString()).usage(viewer);

@@ -3,6 +3,7 @@ package io.lynse.http.scope;
 import static io.lynse.http.auth.Caller.scope;
 
 import io.lynse.backend.CatalogOperations;
+import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
@@ -185,6 +186,7 @@ record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
 
     @Override
     public CollectionName resolve(CollectionName name) {
+        Caller.uses(name);
         scope().require(name);
         CollectionName collection = all.resolve(name);
         if (scope().allows(collection)) return collection;
@@ -207,6 +209,7 @@ record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
 
     /** Returns the given name, or throws a 403 if the caller has no access to it. */
     CollectionName allowed(CollectionName name) {
+        Caller.uses(name);
         // A coordinator also accepts an alias where it expects a collection's own name.
         if (scope().limitsCollections()) {
             CollectionName _ = resolve(name);

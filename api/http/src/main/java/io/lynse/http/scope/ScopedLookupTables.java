@@ -2,6 +2,7 @@ package io.lynse.http.scope;
 
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.routetable.Access;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.lookup.LookupTable;
 import io.lynse.query.lookup.LookupTables;
@@ -65,7 +66,7 @@ public record ScopedLookupTables(LookupTables all, boolean auditing) implements 
     }
 
     private boolean change(String action, String name, BooleanSupplier write) {
-        Caller.scope().require(KeyScope.Kind.LOOKUP, name);
+        Caller.scope(Access.WRITE).require(KeyScope.Kind.LOOKUP, name);
         boolean done = false;
         try {
             done = write.getAsBoolean();

@@ -121,6 +121,8 @@ final class SnapshotController {
     private SnapshotRoot root(CollectionName name) {
         KeyScope scope = Caller.scope();
         scope.require(name);
-        return scope.limitsCollections() ? root.forLimitedKeys(name) : root(name.database());
+        return scope.allowsWholeDatabase(name.database())
+                ? root(name.database())
+                : root.forLimitedKeys(name);
     }
 }

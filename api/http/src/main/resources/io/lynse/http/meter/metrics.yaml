@@ -12,6 +12,7 @@ process:
   lynsedb_server_start_time_seconds: Start time of the server as a Unix timestamp.
   lynse_api_keys_reload_failed: 1 while the process refuses its changed keys file. Absent without the file.
   lynse_api_keys_differ: 1 while the coordinators or equal nodes use different named keys. Absent on other processes.
+  lynse_oidc_refresh_failed: 1 while the process cannot download the keys of the OIDC provider. Absent without an issuer.
   lynse_tls_reload_failed: 1 while the process refuses its changed TLS files. Absent without TLS.
   lynse_tls_certificate_expiring: >-
     1 if a certificate in the chain has less than 14 days and less than a fifth of its lifetime left. Absent without

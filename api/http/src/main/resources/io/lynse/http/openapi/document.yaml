@@ -8,11 +8,11 @@ document:
       The vector, log and operator routes of this Lynse server. The batch and result limits are those of its
       configuration. Every route accepts a body with Content-Encoding gzip, zstd, deflate, snappy or lz4.
       The x-required-role of a route is the role
-      that its API key needs: read, write, admin, any (every valid key) or public (no key). Creating a database or a
+      that its API key needs: read, write, admin, monitor (which read includes), any (every valid key) or public (no key). Creating a database or a
       collection also needs admin, and deleting by filter also needs read.
   components:
     securitySchemes:
-      bearer: {type: http, scheme: bearer, description: The API key.}
+      bearer: {type: http, scheme: bearer, description: The API key or an OIDC access token.}
       basic: {type: http, scheme: basic, description: The API key is the password. The user name is ignored.}
 
 errors:

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.lynse.http.routetable.Access;
+import io.lynse.http.routetable.RouteMatch;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +44,7 @@ class AuditLogTest {
 
     @Test
     void anEventNamesTheKeyTheAddressTheActionAndTheOutcome() {
-        new AuditLog(true, nanos::get).completed(caller, "POST /compact", 404);
+        new AuditLog(AuditLog.Level.ADMIN, nanos::get).completed(caller, "POST /compact", 404);
 
         assertThat(events.list.getFirst().getKeyValuePairs())
                 .extracting(pair -> pair.key + "=" + pair.value)
@@ -57,15 +58,15 @@ class AuditLogTest {
 
     @Test
     void denialsAreLimitedPerStatusAndCounted() {
-        var audit = new AuditLog(true, nanos::get);
+        var audit = new AuditLog(AuditLog.Level.ADMIN, nanos::get);
         for (int i = 0; i < AuditLog.DENIALS_PER_MINUTE_MAX + 7; i++) {
-            audit.denied(caller, "POST /add", 401);
+            audit.denied(caller, "POST /add", 401, null);
         }
-        audit.denied(caller, "POST /add", 403);
+        audit.denied(caller, "POST /add", 403, null);
         assertThat(events.list).hasSize(AuditLog.DENIALS_PER_MINUTE_MAX + 1);
 
         nanos.set(TimeUnit.MINUTES.toNanos(1));
-        audit.denied(caller, "POST /add", 401);
+        audit.denied(caller, "POST /add", 401, null);
         assertThat(events.list.getLast().getKeyValuePairs())
                 .extracting(pair -> pair.key + "=" + pair.value)
                 .contains("suppressed=7");
@@ -73,9 +74,10 @@ class AuditLogTest {
 
     @Test
     void aDisabledLogWritesNothing() {
-        var audit = new AuditLog(false, nanos::get);
-        audit.completed(caller, "POST /compact", 200);
-        audit.denied(caller, "POST /add", 403);
+        var audit = new AuditLog(AuditLog.Level.OFF, nanos::get);
+        var route = new RouteMatch("/compact", true, Access.ADMIN, Set.of());
+        assertThat(audit.records(caller, route, true)).isFalse();
+        audit.denied(caller, "POST /add", 403, null);
 
         assertThat(events.list).isEmpty();
     }

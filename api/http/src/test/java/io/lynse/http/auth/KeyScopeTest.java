@@ -3,6 +3,7 @@ package io.lynse.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.http.routetable.Access;
 import io.lynse.model.collection.CollectionName;
 
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 class KeyScopeTest {
     @ParameterizedTest
@@ -55,7 +57,7 @@ class KeyScopeTest {
                     """)
     void aLimitedKeyReachesOnlyWhatItLists(
             String limits, KeyScope.Kind kind, String name, boolean allowed) {
-        assertThat(grant(limits).scope().allows(kind, name)).isEqualTo(allowed);
+        assertThat(scope(grant(limits)).allows(kind, name)).isEqualTo(allowed);
     }
 
     @ParameterizedTest
@@ -75,7 +77,7 @@ class KeyScopeTest {
                     databases=shop collections=%61%2Db          | a-b       | true
                     """)
     void aListOfCollectionsNarrowsTheDatabases(String limits, String name, boolean allowed) {
-        assertThat(grant(limits).scope().allows(new CollectionName("shop", name)))
+        assertThat(scope(grant(limits)).allows(new CollectionName("shop", name)))
                 .isEqualTo(allowed);
     }
 
@@ -127,25 +129,29 @@ class KeyScopeTest {
                 .run(
                         () -> {
                             Caller.actFor(delegation);
-                            assertThat(Caller.scope()).isEqualTo(grant.scope());
-                            assertThat(Caller.isAdmin()).isFalse();
+                            assertThat(Caller.scope()).isEqualTo(scope(grant));
+                            assertThat(Caller.has(Access.ADMIN)).isFalse();
                         });
     }
 
     @Test
     void theLeaderAcceptsAForwardedKeyOnlyWithTheSameScope() {
-        String header = ForwardedKey.wrap(grant("databases=a,b").scope(), "Bearer " + KEY);
+        String header = ForwardedKey.wrap(grant("databases=a,b"), "Bearer " + KEY);
 
-        assertThat(ForwardedKey.authenticate(header, _ -> grant("databases=b,a")).name())
-                .isEqualTo("app");
-        assertThat(ForwardedKey.authenticate(header, _ -> grant(""))).isEqualTo(KeyGrant.WRONG_KEY);
-        assertThat(ForwardedKey.authenticate(header, _ -> grant("databases=a,b collections=c")))
-                .isEqualTo(KeyGrant.WRONG_KEY);
-        assertThat(ForwardedKey.authenticate("Scoped x", _ -> grant("")))
-                .isEqualTo(KeyGrant.WRONG_KEY);
+        assertThat(ForwardedKey.unwrap(header)).isEqualTo("Bearer " + KEY);
+        assertThat(ForwardedKey.matches(header, grant("databases=b,a"))).isTrue();
+        assertThat(ForwardedKey.matches(header, grant(""))).isFalse();
+        assertThat(ForwardedKey.matches(header, grant("databases=a,b collections=c"))).isFalse();
+        assertThat(ForwardedKey.matches("Scoped x", grant(""))).isFalse();
+    }
+
+    private static KeyScope scope(KeyGrant grant) {
+        return grant.scope(Set.of(Access.READ));
     }
 
     private static KeyGrant grant(String limits) {
-        return Objects.requireNonNull(NamedKeys.parse("app read " + KEY + " " + limits).find(KEY));
+        return Objects.requireNonNull(
+                NamedKeys.parse("app read " + KEY + " " + limits)
+                        .findByHash(NamedKeys.sha256(KEY)));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.http.routetable.Access;
 
 import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,11 +37,11 @@ class KeysFileTest {
                         .formatted(KEY, SHA_256_OF_ABC);
         Path path = Files.writeString(directory.resolve("keys"), text, Charset.forName(charset));
         try (var file = new KeysFile(path)) {
-            assertThat(file.find(KEY))
+            assertThat(find(file, KEY))
                     .isEqualTo(KeyGrant.ofRoles("app", Set.of(Access.READ, Access.WRITE)));
-            assertThat(file.find("abc")).isEqualTo(KeyGrant.ofRoles("ops", Set.of(Access.ADMIN)));
-            assertThat(file.find("sha256:" + SHA_256_OF_ABC)).isNull();
-            assertThat(file.find("")).isNull();
+            assertThat(find(file, "abc")).isEqualTo(KeyGrant.ofRoles("ops", Set.of(Access.ADMIN)));
+            assertThat(find(file, "sha256:" + SHA_256_OF_ABC)).isNull();
+            assertThat(find(file, "")).isNull();
         }
     }
 
@@ -81,20 +82,20 @@ class KeysFileTest {
             for (String text : new String[] {"new read " + OTHER + "\nbroken", ""}) {
                 Files.writeString(path, text);
                 pollTwice(file);
-                assertThat(file.find(KEY)).isNotNull();
-                assertThat(file.find(OTHER)).isNull();
+                assertThat(find(file, KEY)).isNotNull();
+                assertThat(find(file, OTHER)).isNull();
             }
             Files.delete(path);
             pollTwice(file);
-            assertThat(file.find(KEY)).isNotNull();
+            assertThat(find(file, KEY)).isNotNull();
 
             Files.createSymbolicLink(
                     path, Files.writeString(directory.resolve("next"), "new read " + OTHER));
             file.poll();
-            assertThat(file.find(OTHER)).as("the file may be incomplete").isNull();
+            assertThat(find(file, OTHER)).as("the file may be incomplete").isNull();
             file.poll();
-            assertThat(file.find(OTHER)).isNotNull();
-            assertThat(file.find(KEY)).isNull();
+            assertThat(find(file, OTHER)).isNotNull();
+            assertThat(find(file, KEY)).isNull();
         }
     }
 
@@ -139,5 +140,9 @@ class KeysFileTest {
     private static void pollTwice(KeysFile file) {
         file.poll();
         file.poll();
+    }
+
+    private static @Nullable KeyGrant find(KeysFile file, String key) {
+        return file.keys().findByHash(NamedKeys.sha256(key));
     }
 }

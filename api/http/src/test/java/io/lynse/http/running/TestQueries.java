@@ -11,7 +11,8 @@ public final class TestQueries {
 
     public static <T> T runAs(String key, Supplier<T> query) {
         var running =
-                new RunningQuery(key, Revocation.NEVER, "127.0.0.1", "/test", () -> false, _ -> {});
+                new RunningQuery(
+                        key, null, Revocation.NEVER, "127.0.0.1", "/test", () -> false, _ -> {});
         return ScopedValue.where(RunningQuery.CURRENT, running).call(query::get);
     }
 }

@@ -153,7 +153,8 @@ public final class QdrantApi {
                 "Collections/CollectionClusterInfo",
                 READ,
                 CollectionClusterInfoRequest.getDefaultInstance(),
-                new ClusterInfo(new Schemas(backend), inventory)::describe);
+                new ClusterInfo(new Schemas(backend), inventory)::describe,
+                Trait.BEYOND_POINTS);
         return this;
     }
 
@@ -164,7 +165,12 @@ public final class QdrantApi {
                 ADMIN,
                 CreateSnapshotRequest.getDefaultInstance(),
                 snapshots::create);
-        add("Snapshots/List", READ, ListSnapshotsRequest.getDefaultInstance(), snapshots::list);
+        add(
+                "Snapshots/List",
+                READ,
+                ListSnapshotsRequest.getDefaultInstance(),
+                snapshots::list,
+                Trait.BEYOND_POINTS);
         add(
                 "Snapshots/Delete",
                 ADMIN,
@@ -243,13 +249,15 @@ public final class QdrantApi {
                 WRITE,
                 CreateFieldIndexCollection.getDefaultInstance(),
                 indexes::create,
-                LEADER_ONLY);
+                LEADER_ONLY,
+                Trait.BEYOND_POINTS);
         add(
                 "Points/DeleteFieldIndex",
                 WRITE,
                 DeleteFieldIndexCollection.getDefaultInstance(),
                 indexes::delete,
-                LEADER_ONLY);
+                LEADER_ONLY,
+                Trait.BEYOND_POINTS);
 
         var aliases = new Aliases(backend, context, schemas);
         add(

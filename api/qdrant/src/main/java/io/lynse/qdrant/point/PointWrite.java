@@ -26,6 +26,11 @@ sealed interface PointWrite {
         return 1;
     }
 
+    /** Returns whether the write removes points, payload keys or vectors that a filter selects. */
+    default boolean deletesByFilter() {
+        return false;
+    }
+
     record Upsert(RowChange.Replace rows) implements PointWrite {
         @Override
         public @Nullable Condition where() {
@@ -50,6 +55,12 @@ sealed interface PointWrite {
     record UpdateMatching(
             @Nullable Condition where, List<FieldChange> fields, VectorChanges vectors)
             implements PointWrite {
+        @Override
+        public boolean deletesByFilter() {
+            return !fields.stream().allMatch(FieldChange.Set.class::isInstance)
+                    || !vectors.equals(VectorChanges.NONE);
+        }
+
         RowChange.Patch of(Ids ids) {
             List<VectorChanges> perRow =
                     vectors.equals(VectorChanges.NONE)
@@ -66,7 +77,12 @@ sealed interface PointWrite {
         }
     }
 
-    record DeleteMatching(@Nullable Condition where) implements PointWrite {}
+    record DeleteMatching(@Nullable Condition where) implements PointWrite {
+        @Override
+        public boolean deletesByFilter() {
+            return true;
+        }
+    }
 
     /** Several writes by id, as {@link WriteMerger} has combined them. */
     record Merged(RowChange.Sequence steps, int operations) implements PointWrite {

@@ -180,6 +180,8 @@ public final class PointWrites {
         if (planned.stream().anyMatch(write -> write.where() != null))
             Caller.require(Access.READ, "Writing with a filter");
         checkFilters(planned, schema, call);
+        if (planned.stream().anyMatch(PointWrite::deletesByFilter))
+            Caller.deletesByFilter(schema.name());
         if (planned.stream().anyMatch(write -> !write.fields().isEmpty()))
             requireSameText(planned, schema);
         new WriteRunner(backend, schema.name(), call).run(planned, schema.mainDimension());

@@ -2,6 +2,7 @@ package io.lynse.qdrant.server;
 
 import io.lynse.backend.Backend;
 import io.lynse.backend.status.CollectionInventory;
+import io.lynse.config.settings.ApiKeys;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.config.settings.QdrantSettings;
 import io.lynse.embeddings.TextVectors;
@@ -20,6 +21,7 @@ import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -73,6 +75,17 @@ public class QdrantPorts {
                 health,
                 activity,
                 registry);
+    }
+
+    /**
+     * With only a keys file, the settings record has a random key, with which no client can sign.
+     */
+    @Bean
+    @ConditionalOnBooleanProperty("lynse.qdrant.jwt-rbac")
+    QdrantTokens qdrantTokens(
+            QdrantSettings settings, HttpApiSettings http, Environment environment) {
+        boolean hasKey = environment.containsProperty("lynse.http.api-key");
+        return new QdrantTokens(hasKey ? http.keys() : ApiKeys.NONE, settings.database());
     }
 
     @Bean

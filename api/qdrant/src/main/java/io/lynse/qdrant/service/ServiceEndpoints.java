@@ -71,9 +71,10 @@ public final class ServiceEndpoints implements RestEndpoint.Source {
                 // Qdrant's issues recommend payload indexes, which the engine builds by itself.
                 constant("GET", "/issues", Access.ANY, Map.of("issues", List.of())),
                 constant("DELETE", "/issues", Access.ADMIN, true),
-                RestEndpoint.of("GET", "/metrics", Access.READ, this::metrics),
-                RestEndpoint.of("GET", "/telemetry", Access.READ, this::telemetry),
-                RestEndpoint.of("GET", "/cluster/telemetry", Access.READ, this::clusterTelemetry));
+                RestEndpoint.of("GET", "/metrics", Access.MONITOR, this::metrics),
+                RestEndpoint.of("GET", "/telemetry", Access.MONITOR, this::telemetry),
+                RestEndpoint.of(
+                        "GET", "/cluster/telemetry", Access.MONITOR, this::clusterTelemetry));
     }
 
     private static RestEndpoint constant(String method, String path, Access access, Object result) {

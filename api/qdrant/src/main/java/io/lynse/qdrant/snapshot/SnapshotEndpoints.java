@@ -2,6 +2,7 @@ package io.lynse.qdrant.snapshot;
 
 import static io.lynse.http.routetable.Access.ADMIN;
 import static io.lynse.http.routetable.Access.READ;
+import static io.lynse.http.routetable.Trait.BEYOND_POINTS;
 import static io.lynse.http.routetable.Trait.SCOPED;
 import static io.lynse.http.routetable.Trait.STREAMED_BODY;
 
@@ -69,7 +70,7 @@ public final class SnapshotEndpoints implements RestEndpoint.Source {
     public List<RestEndpoint> endpoints() {
         String one = PATH + "/{" + SNAPSHOT + "}";
         return List.of(
-                RestEndpoint.of("GET", PATH, READ, this::list, SCOPED),
+                RestEndpoint.of("GET", PATH, READ, this::list, SCOPED, BEYOND_POINTS),
                 RestEndpoint.of("POST", PATH, ADMIN, this::create, SCOPED),
                 RestEndpoint.of(
                         "POST", PATH + "/upload", ADMIN, this::upload, SCOPED, STREAMED_BODY),

@@ -75,7 +75,13 @@ public record QdrantSettings(
 
     public QdrantSettings {
         Definition.checkAll(
-                QdrantSettings.class, httpPort, grpcPort, database, corsOrigins, requireConditions, jwtRbac);
+                QdrantSettings.class,
+                httpPort,
+                grpcPort,
+                database,
+                corsOrigins,
+                requireConditions,
+                jwtRbac);
         corsOrigins = ClientSettings.checkOrigins("--qdrant-cors-origins", corsOrigins);
         if (httpPort != null && httpPort.equals(grpcPort)) {
             throw new IllegalArgumentException(

@@ -12,6 +12,7 @@ import io.lynse.error.LynseException;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.ingest.Tenant;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.Trait;
@@ -64,7 +65,7 @@ public final class ForwardFilter implements Filter {
     private static final int BODY_MAX = 16 << 20;
 
     private static final List<String> FORWARDED_HEADERS =
-            List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
+            List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key", Tenant.HEADER);
     private static final List<String> RELAYED_HEADERS =
             List.of("Content-Type", "Retry-After", "WWW-Authenticate");
 

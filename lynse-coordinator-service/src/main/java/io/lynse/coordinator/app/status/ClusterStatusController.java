@@ -55,7 +55,7 @@ public final class ClusterStatusController {
 
     @GetMapping("/cluster_info")
     @RoutePolicy(
-            access = Access.READ,
+            access = Access.MONITOR,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE})
     Map<String, Object> clusterInfo(
             @RequestParam(defaultValue = "true") boolean tables,
@@ -87,7 +87,7 @@ public final class ClusterStatusController {
 
     @GetMapping("/coordinator_status")
     @RoutePolicy(
-            access = Access.READ,
+            access = Access.MONITOR,
             traits = {Trait.EVERY_NODE, Trait.DURING_RESTORE})
     Map<String, Object> coordinatorStatus() {
         var params = new LinkedHashMap<String, @Nullable Object>();

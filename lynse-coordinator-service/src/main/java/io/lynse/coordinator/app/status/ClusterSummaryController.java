@@ -66,7 +66,7 @@ public final class ClusterSummaryController {
     }
 
     @GetMapping("/api/v1/cluster/status")
-    @RoutePolicy(access = Access.READ)
+    @RoutePolicy(access = Access.MONITOR)
     Map<String, Object> status() {
         StreamDistribution distribution = streams.take();
         ClusterImage image = authority.image();
