@@ -37,7 +37,7 @@ final class IngestController {
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
     void lines(HttpServletRequest http, HttpServletResponse response) throws IOException {
-        EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = RequestOrigin.of(http);
         IngestRequest request = service.begin(http, IngestProtocol.RAW);
         request.addLinesOrRecords(origin);
         commit(request, response);
@@ -48,7 +48,7 @@ final class IngestController {
             access = Access.WRITE,
             traits = {Trait.SCOPED, Trait.COUNTS_AS_WRITE})
     void items(HttpServletRequest http, HttpServletResponse response) throws IOException {
-        EventOrigin origin = RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = RequestOrigin.of(http);
         boolean verbatim = new QueryParameters(http.getQueryString()).flag("verbatim", false);
         IngestRequest request = service.begin(http, IngestProtocol.JSON);
         // A copy of a stream keeps the order of equal times across its requests.

@@ -1,7 +1,6 @@
 package io.lynse.http.ingest;
 
 import io.lynse.http.error.LogErrors;
-import io.lynse.ingest.EventOrigin;
 import io.lynse.model.collection.Names;
 import io.lynse.query.api.NamePatterns;
 
@@ -55,19 +54,5 @@ public final class Tenant {
                     ("%s has the invalid tenant \"%.150s\". A tenant is a stream name: 1 to 128"
                                     + " ASCII letters, digits, '.', '_' or '-', without '..'.")
                             .formatted(HEADER, tenant));
-    }
-
-    /** Like {@link RequestOrigin#fromHeaders}, with the tenant as the stream. */
-    public static EventOrigin origin(HttpServletRequest request) {
-        List<String> tenants = streams(request);
-        if (tenants.isEmpty()) return RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
-        if (tenants.size() > 1)
-            throw LogErrors.validation(HEADER + " must name only one tenant in a push.");
-        EventOrigin origin = RequestOrigin.fromHeaders(request, tenants.getFirst());
-        if (!origin.stream().equals(tenants.getFirst())) {
-            throw LogErrors.validation(
-                    HEADER + " and X-Index name different streams. Send only one.");
-        }
-        return origin;
     }
 }

@@ -41,7 +41,7 @@ final class DocumentEvents {
     private final @Nullable String messageField;
 
     DocumentEvents(IngestService ingest, HttpServletRequest http) throws IOException {
-        defaults = RequestOrigin.fromHeaders(http, DEFAULT_STREAM);
+        defaults = RequestOrigin.of(http, DEFAULT_STREAM);
         messageField = new QueryParameters(http.getQueryString()).textOrNull("_msg_field");
         request = ingest.begin(http, IngestProtocol.ELASTICSEARCH);
     }

@@ -208,7 +208,7 @@ public final class ElasticsearchProtocol implements ShipperProtocol {
             var created = new LinkedHashMap<String, Object>();
             created.put("acknowledged", true);
             created.put("shards_acknowledged", true);
-            EventOrigin headers = RequestOrigin.fromHeaders(request, EventOrigin.MAIN_STREAM);
+            EventOrigin headers = RequestOrigin.of(request);
             created.put("index", RequestOrigin.override(headers, index, null, null, null).stream());
             send(response, created);
         };

@@ -176,7 +176,7 @@ public final class HecProtocol implements ShipperProtocol {
     private static EventOrigin origin(HttpServletRequest http) {
         var query = new QueryParameters(http.getQueryString());
         return RequestOrigin.override(
-                RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM),
+                RequestOrigin.of(http),
                 query.textOrNull("index"),
                 query.textOrNull("host"),
                 query.textOrNull("source"),

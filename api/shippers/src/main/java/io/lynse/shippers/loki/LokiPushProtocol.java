@@ -7,6 +7,7 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
+import io.lynse.http.ingest.RequestOrigin;
 import io.lynse.http.ingest.Tenant;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
@@ -49,7 +50,7 @@ public final class LokiPushProtocol implements ShipperProtocol {
     }
 
     private void push(HttpServletRequest http, HttpServletResponse response) throws IOException {
-        EventOrigin origin = Tenant.origin(http);
+        EventOrigin origin = RequestOrigin.ofTenant(http);
         IngestRequest request = ingest.begin(http, IngestProtocol.LOKI);
         var events = new PushEvents(request, origin, !Tenant.streams(http).isEmpty());
         try {

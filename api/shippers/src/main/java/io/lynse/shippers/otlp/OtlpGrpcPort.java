@@ -161,7 +161,7 @@ public final class OtlpGrpcPort
     }
 
     private void export(HttpServletRequest in, HttpServletResponse out) throws IOException {
-        EventOrigin origin = RequestOrigin.fromHeaders(in, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = RequestOrigin.of(in);
         IngestRequest request = ingest.get().begin(in, out, IngestProtocol.OTLP);
         ByteBuffer block =
                 GrpcRequests.message(in, request.body(), messageBytesMax, request.memory());

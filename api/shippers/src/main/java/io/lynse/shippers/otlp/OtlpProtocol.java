@@ -13,7 +13,6 @@ import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.http.ingest.RequestOrigin;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.Trait;
@@ -65,10 +64,7 @@ public final class OtlpProtocol implements ShipperProtocol {
                     "Content-Type must be application/json or " + PROTOBUF);
         }
         boolean loki = http.getServletPath().equals(LOKI_PATH);
-        EventOrigin origin =
-                loki
-                        ? Tenant.origin(http)
-                        : RequestOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        EventOrigin origin = loki ? RequestOrigin.ofTenant(http) : RequestOrigin.of(http);
         IngestRequest request = ingest.begin(http, IngestProtocol.OTLP);
         var events = new OtlpEvents(request, origin, loki);
         byte[] body = request.readAll(!protobuf);

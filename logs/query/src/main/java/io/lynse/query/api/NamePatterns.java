@@ -52,6 +52,15 @@ public record NamePatterns(List<StreamPattern> patterns) {
         return patterns.stream().anyMatch(pattern -> pattern.matches(name));
     }
 
+    /**
+     * Returns the name that stands for an omitted one. It is the usual default, unless this set
+     * lacks that name and has exactly one pattern without a wildcard.
+     */
+    public String defaultName(String usual) {
+        List<StreamPattern> names = patterns.stream().filter(StreamPattern::isName).toList();
+        return names.size() == 1 && !matches(usual) ? names.getFirst().text() : usual;
+    }
+
     /** Returns the text that {@link #parse} reads. */
     public String text() {
         return patterns.stream().map(StreamPattern::text).collect(Collectors.joining(","));
