@@ -45,10 +45,11 @@ public enum FormatLevel {
     DATA_SAFETY(13, "0.6.0", "drop records and the erasure of rows"),
     LOG_LAYOUT(14, "0.6.0", "log segments clustered by label set, and incremental stream commits"),
     MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections"),
-    BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks");
+    BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks"),
+    TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = BLOCK_SUMMARIES;
+    public static final FormatLevel CURRENT = TENANTS;
 
     private final int number;
     private final String release;
