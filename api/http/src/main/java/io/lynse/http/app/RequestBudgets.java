@@ -26,7 +26,7 @@ public final class RequestBudgets implements RequestMemorySource, MeterBinder {
     static boolean isWrite(RouteMatch route) {
         return switch (route.access()) {
             case WRITE, ADMIN, NODE -> route.declared();
-            case PUBLIC, ANY, READ -> false;
+            case PUBLIC, ANY, MONITOR, READ -> false;
         };
     }
 
