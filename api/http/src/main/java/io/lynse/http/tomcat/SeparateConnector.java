@@ -71,7 +71,7 @@ public final class SeparateConnector extends Connector {
         bindFailureHandler = handler;
     }
 
-    SeparatePort served() {
+    public SeparatePort served() {
         return served;
     }
 

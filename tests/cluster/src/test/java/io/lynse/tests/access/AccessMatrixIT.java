@@ -1,5 +1,12 @@
 package io.lynse.tests.access;
 
+import static io.lynse.tests.access.Credentials.ADMIN;
+import static io.lynse.tests.access.Credentials.NODE;
+import static io.lynse.tests.access.Credentials.READ;
+import static io.lynse.tests.access.Credentials.WRITE;
+import static io.lynse.tests.access.Credentials.plainKeys;
+import static io.lynse.tests.access.Credentials.with;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +15,6 @@ import io.lynse.config.settings.ApiKeys;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.RouteRegistry;
 import io.lynse.http.routetable.RouteTable;
@@ -17,7 +23,6 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.ClusterJson;
 import io.lynse.tests.inprocess.EqualNode;
-import io.lynse.tests.inprocess.LiveRoutes;
 import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -32,26 +37,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/** Tries every route and RPC of each kind of server with no key, a wrong key and each role. */
+/**
+ * Tries every route and RPC of each kind of server with no key, a wrong key and each role. A single
+ * node and a coordinator that forwards also get every other {@linkplain Credentials credential}, on
+ * every port.
+ */
 class AccessMatrixIT {
 
     private static final String LOOPBACK = "127.0.0.1";
-    private static final String READ = "read-key-0123456789";
-    private static final String WRITE = "write-key-0123456789";
-    private static final String ADMIN = "admin-key-0123456789";
-    private static final String NODE = "node-key-0123456789";
-
-    /** The access that each key must have. The empty key sends no header. */
-    private static final Map<String, Set<String>> GRANTED =
-            Map.ofEntries(
-                    Map.entry("", Set.of("public")),
-                    Map.entry("wrong-key-0123456789", Set.of("public")),
-                    Map.entry(READ, Set.of("public", "any", "read")),
-                    Map.entry(WRITE, Set.of("public", "any", "write")),
-                    Map.entry(ADMIN, Set.of("public", "any", "read", "write", "admin")),
-                    Map.entry(NODE, Set.of("public", "any", "read", "write", "admin", "node")));
 
     @TempDir Path directory;
 
@@ -61,11 +55,7 @@ class AccessMatrixIT {
     @BeforeEach
     void writeKeys() throws IOException {
         required = RequiredAccess.read();
-        keysFile =
-                Files.writeString(
-                        directory.resolve("keys"),
-                        "app read %s\nshipper write %s\noperator admin %s\n"
-                                .formatted(READ, WRITE, ADMIN));
+        keysFile = Files.writeString(directory.resolve("keys"), Credentials.KEYS_FILE);
     }
 
     @Test
@@ -80,14 +70,15 @@ class AccessMatrixIT {
                         LOOPBACK + ":" + ports.get(1));
         try (Server node = Server.node(directory.resolve("node"), LOOPBACK, port, properties);
                 var rpcs = new RpcProbe(grpcPort(port))) {
-            var keys = new HashMap<>(GRANTED);
-            keys.put(NODE, Set.of("public"));
-            checkRoutes(node, keys);
+            var keys = new ArrayList<>(plainKeys());
+            keys.set(keys.size() - 1, Credential.unusable("process key", NODE, 401));
+            var matrix = new RouteMatrix(node, required, keys);
+            matrix.checkHttpPort();
             checkRolesThatDependOnTheBody(node.api());
             checkErrorFormats(node.api().withKey(READ));
-            assertThat(mismatches(Api.at(ports.get(1)), "POST /v1/logs", "write", keys)).isEmpty();
-            for (String key : keys.keySet()) {
-                assertThat(rpcs.call("lynse.v1.Shard/Probe", key))
+            matrix.checkHttpRoute(ports.get(1), "POST /v1/logs");
+            for (Credential key : keys) {
+                assertThat(rpcs.status("lynse.v1.Shard/Probe", key).getCode())
                         .isEqualTo(Status.Code.UNAUTHENTICATED);
             }
 
@@ -99,35 +90,53 @@ class AccessMatrixIT {
     }
 
     @Test
-    void aShardNodeALeaderAndAStandby() throws Exception {
+    void aSingleNode() throws Exception {
         int port = FreePorts.find(1).getFirst();
-        try (Server node = Server.node(directory.resolve("node"), LOOPBACK, port, properties())) {
-            checkRoutes(node, GRANTED);
+        List<Integer> ports = FreePorts.find(4);
+        try (var provider = new TestProvider();
+                Server node =
+                        Server.node(
+                                directory.resolve("node"),
+                                LOOPBACK,
+                                port,
+                                properties(provider, ports))) {
+            checkEveryPort(node, ports, provider);
+            checkRpcs(grpcPort(port), Credentials.all(provider));
             for (String prefix : List.of("/%69nternal", "/internal;a=b", "/docs/../internal")) {
                 String path = prefix + "/grpc/lynse.v1.Shard/Probe";
                 assertThat(node.api().withKey(ADMIN).postJson(path, "").status())
                         .as(path)
                         .isEqualTo(403);
             }
+        }
+    }
+
+    /** The leader has no Qdrant port, so it knows Qdrant's tokens only from the standby. */
+    @Test
+    void aLeaderAndAStandby() throws Exception {
+        List<Integer> ports = FreePorts.find(4);
+        try (var provider = new TestProvider();
+                Server node =
+                        Server.node(
+                                directory.resolve("node"), Map.of("lynse.http.api-key", NODE))) {
             Path config = ClusterJson.write(directory, List.of(node.api().base()));
-            try (Server leader = coordinator(config, "leader")) {
-                checkRoutes(serving(leader), GRANTED);
-                try (Server standby = coordinator(config, "standby")) {
-                    checkRoutes(serving(standby), GRANTED);
+            try (Server leader = coordinator(config, "leader", properties(provider))) {
+                new RouteMatrix(serving(leader), required, plainKeys()).checkHttpPort();
+                try (Server standby = coordinator(config, "standby", properties(provider, ports))) {
+                    checkEveryPort(serving(standby), ports, provider);
                     checkRolesThatDependOnTheBody(standby.api());
                 }
             }
-            checkRpcs(grpcPort(port));
         }
     }
 
     @Test
     void anEqualNode() throws Exception {
         try (var node = EqualNode.seed(directory, "only", EqualNode.keys(NODE, keysFile))) {
-            checkRoutes(serving(node.server()), GRANTED);
+            new RouteMatrix(serving(node.server()), required, plainKeys()).checkHttpPort();
             checkEveryListedRouteIsDeclared(node.server());
             checkRolesThatDependOnTheBody(node.api());
-            checkRpcs(node.clusterPort());
+            checkRpcs(node.clusterPort(), plainKeys());
         }
     }
 
@@ -135,14 +144,28 @@ class AccessMatrixIT {
         return httpPort > 55_535 ? httpPort - 10_000 : httpPort + 10_000;
     }
 
-    private Map<String, Object> properties() {
-        return Map.of("lynse.http.api-key", NODE, "lynse.http.api-keys-file", keysFile.toString());
+    private Map<String, Object> properties(TestProvider provider) {
+        var properties = new HashMap<>(provider.properties());
+        properties.put("lynse.http.api-key", NODE);
+        properties.put("lynse.http.api-keys-file", keysFile.toString());
+        return properties;
     }
 
-    private Server coordinator(Path clusterJson, String id) {
+    /** The ports are those of Qdrant's REST and gRPC, and of OTLP over gRPC and HTTP. */
+    private Map<String, Object> properties(TestProvider provider, List<Integer> ports) {
+        Map<String, Object> properties = properties(provider);
+        properties.put("lynse.qdrant.jwt-rbac", true);
+        properties.put("lynse.qdrant.http-port", ports.get(0));
+        properties.put("lynse.qdrant.grpc-port", ports.get(1));
+        properties.put("lynse.logs.otlp-grpc-listen", LOOPBACK + ":" + ports.get(2));
+        properties.put("lynse.logs.otlp-listen", LOOPBACK + ":" + ports.get(3));
+        return properties;
+    }
+
+    private Server coordinator(Path clusterJson, String id, Map<String, Object> settings) {
         int port = FreePorts.find(1).getFirst();
         ClusterConfig config = ClusterConfigFile.read(clusterJson);
-        var properties = new HashMap<>(properties());
+        var properties = new HashMap<>(settings);
         properties.putAll(Map.of("server.address", LOOPBACK, "server.port", port));
         return Server.coordinator(
                 new CoordinatorSettings(
@@ -162,22 +185,17 @@ class AccessMatrixIT {
         return server;
     }
 
-    private void checkRoutes(Server server, Map<String, Set<String>> keys) throws IOException {
-        Set<String> routes =
-                LiveRoutes.of(new Server(server.context(), server.api().withKey(ADMIN)));
-        assertThat(routes).contains("POST /search", "POST /drop_database", "GET /api/v1/tail");
-        routes.addAll(required.shipperRoutes());
-        var failures = new ArrayList<String>();
-        for (String route : routes) {
-            String access = accessOf(route);
-            failures.addAll(mismatches(server.api(), route, access, keys));
-            if (route.startsWith("GET ")) {
-                failures.addAll(
-                        mismatches(server.api(), "HEAD" + route.substring(3), access, keys));
-            }
-        }
-        failures.addAll(mismatches(server.api(), "GET /no/such/route", "admin", keys));
-        assertThat(failures).isEmpty();
+    private void checkEveryPort(Server server, List<Integer> ports, TestProvider provider)
+            throws Exception {
+        var matrix = new RouteMatrix(server, required, Credentials.all(provider));
+        assertThat(matrix.separatePorts()).containsExactlyInAnyOrderElementsOf(ports.subList(0, 3));
+        matrix.checkHttpPort();
+        matrix.checkQdrantRestPort(ports.get(0));
+        matrix.checkGrpcPort(ports.get(1), true);
+        matrix.checkGrpcPort(ports.get(2), false);
+        matrix.checkHttpRoute(ports.get(3), "POST /v1/logs");
+        MixedRightsChecks.checkQdrantTokens(ports.get(0), ports.get(1));
+        MixedRightsChecks.checkGroups(server, provider);
     }
 
     private void checkEveryListedRouteIsDeclared(Server server) {
@@ -191,46 +209,17 @@ class AccessMatrixIT {
         }
     }
 
-    private String accessOf(String route) {
-        String access = required.byRoute().get(route);
-        if (access == null) throw new AssertionError(route + " is not in " + RequiredAccess.FILE);
-        return access;
-    }
-
-    /** The empty body and the invalid count make an allowed request end without an effect. */
-    private static List<String> mismatches(
-            Api api, String route, String access, Map<String, Set<String>> keys)
-            throws IOException {
-        String[] methodAndPath = route.replace("{}", "x").split(" ", 2);
-        var failures = new ArrayList<String>();
-        for (var key : keys.entrySet()) {
-            int status =
-                    api.withKey(key.getKey())
-                            .send(
-                                    methodAndPath[0],
-                                    methodAndPath[1] + "?count=invalid",
-                                    Map.of(CoordinatorKeys.HEADER, NODE),
-                                    new byte[0])
-                            .status();
-            boolean asExpected =
-                    key.getValue().contains(access)
-                            ? status != 401 && status != 403 && status != 500
-                            : status == (key.getValue().contains("any") ? 403 : 401);
-            if (!asExpected) failures.add("%s with '%s': %d".formatted(route, key, status));
-        }
-        return failures;
-    }
-
-    private void checkRpcs(int port) throws Exception {
+    private void checkRpcs(int port, List<Credential> credentials) throws Exception {
         try (var probe = new RpcProbe(port)) {
             List<String> methods = probe.methods(NODE);
             assertThat(methods).contains("lynse.v1.Shard/Write", "lynse.v1.Replication/Tell");
             for (String method : methods) {
-                String access = accessOf("RPC " + method);
-                for (var key : GRANTED.entrySet()) {
-                    assertThat(probe.call(method, key.getKey()) != Status.Code.UNAUTHENTICATED)
-                            .as("%s accepts '%s'", method, key.getKey())
-                            .isEqualTo(key.getValue().contains(access));
+                String access = required.accessOf("RPC " + method);
+                for (Credential credential : credentials) {
+                    Status.Code code = probe.status(method, credential).getCode();
+                    assertThat(code != Status.Code.UNAUTHENTICATED)
+                            .as("%s accepts %s", method, credential.name())
+                            .isEqualTo(credential.onAllData().contains(access));
                 }
             }
         }
@@ -291,11 +280,5 @@ class AccessMatrixIT {
     private static void assertLacks(String role, ApiResponse response) {
         assertThat(response.status()).as("%s", response).isEqualTo(403);
         assertThat(response.text()).contains("'" + role + "'").doesNotContain("0123456789");
-    }
-
-    private static Map<String, Object> with(Map<String, Object> body, String name, Object value) {
-        var copy = new HashMap<>(body);
-        copy.put(name, value);
-        return copy;
     }
 }

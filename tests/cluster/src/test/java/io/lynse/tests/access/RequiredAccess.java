@@ -25,6 +25,12 @@ record RequiredAccess(Map<String, String> byRoute, List<String> shipperRoutes) {
         return new RequiredAccess(parse(lines), List.copyOf(parse(shipperLines).keySet()));
     }
 
+    String accessOf(String route) {
+        String access = byRoute.get(route);
+        if (access == null) throw new AssertionError(route + " is not in " + FILE);
+        return access;
+    }
+
     private static Map<String, String> parse(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))

@@ -23,6 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Lists the RPCs of a local gRPC port, and calls them with an empty message. */
@@ -61,7 +62,7 @@ final class RpcProbe implements AutoCloseable {
             throws InterruptedException, StatusException {
         var call =
                 ClientCalls.blockingBidiStreamingCall(
-                        withKey(key),
+                        withKey(key, Map.of()),
                         ServerReflectionGrpc.getServerReflectionInfoMethod(),
                         options());
         var _ = call.write(request);
@@ -70,20 +71,22 @@ final class RpcProbe implements AutoCloseable {
     }
 
     /** Returns the status of a call, or OK as soon as a response arrives. */
-    Status.Code call(String method, String key) throws InterruptedException {
+    Status status(String method, Credential credential) throws InterruptedException {
         var empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
         var descriptor =
                 MethodDescriptor.newBuilder(empty, empty)
                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                         .setFullMethodName(method)
                         .build();
-        var call = ClientCalls.blockingBidiStreamingCall(withKey(key), descriptor, options());
+        var call =
+                ClientCalls.blockingBidiStreamingCall(
+                        withKey(credential.secret(), credential.headers()), descriptor, options());
         try {
             if (call.write(Empty.getDefaultInstance())) call.halfClose();
             var _ = call.hasNext();
-            return Status.Code.OK;
+            return Status.OK;
         } catch (StatusException failed) {
-            return failed.getStatus().getCode();
+            return failed.getStatus();
         } finally {
             call.cancel("the probe has its result", null);
         }
@@ -93,8 +96,12 @@ final class RpcProbe implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
-    private Channel withKey(String key) {
+    private Channel withKey(String key, Map<String, String> others) {
         var headers = new Metadata();
+        others.forEach(
+                (other, value) ->
+                        headers.put(
+                                Metadata.Key.of(other, Metadata.ASCII_STRING_MARSHALLER), value));
         var name = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
         if (!key.isEmpty()) headers.put(name, "Bearer " + key);
         return ClientInterceptors.intercept(
