@@ -93,8 +93,8 @@ Status:
                refused: {requests_per_second: integer, concurrent_queries: integer, ingest_bytes_per_second: integer}}
           unreachable_nodes: [string]
     GET /api/v1/key:
-      summary: Describe the API key of the request
-      json: {data: {name: string, roles: [string], limited: boolean, has_streams: boolean, has_databases: boolean}}
+      summary: Describe the API key or token of the request
+      json: {data: {name: string, roles: [string], limited: boolean, has_streams: boolean, has_databases: boolean, subject~: string, display_name~: string, expires_at~: string}}
     GET /api/v1/collections:
       summary: List all collections with their sizes and index states
       query:
