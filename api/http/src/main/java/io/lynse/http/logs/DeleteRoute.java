@@ -1,7 +1,7 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
-import io.lynse.http.auth.OriginFilter;
+import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.request.Deadline;

@@ -1,7 +1,7 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
-import io.lynse.http.auth.OriginFilter;
+import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.LogErrors;

@@ -1,6 +1,6 @@
 package io.lynse.http.tomcat;
 
-import io.lynse.http.auth.AllowedOrigins;
+import io.lynse.http.origin.AllowedOrigins;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.routetable.SeparatePort;

@@ -1,6 +1,6 @@
 package io.lynse.http.tomcat;
 
-import io.lynse.http.auth.AllowedOrigins;
+import io.lynse.http.origin.AllowedOrigins;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;

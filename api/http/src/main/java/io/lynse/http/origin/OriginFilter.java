@@ -1,4 +1,4 @@
-package io.lynse.http.auth;
+package io.lynse.http.origin;
 
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpErrors;
