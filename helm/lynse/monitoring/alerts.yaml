@@ -277,6 +277,13 @@ groups:
         annotations:
           summary: "The processes have different keys files"
           description: "A key may work on only some nodes. Give every coordinator or equal node the same file."
+      - alert: LynseOidcRefreshFailed
+        expr: lynse_oidc_refresh_failed{release=~".*"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot download the keys of the OIDC provider"
+          description: "The known keys stay valid until the process restarts. Tokens with a new key are refused. The log of the process gives the reason."
       - alert: LynseTlsReloadFailed
         expr: lynse_tls_reload_failed{release=~".*"} == 1
         for: 5m

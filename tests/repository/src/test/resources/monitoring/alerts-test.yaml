@@ -502,6 +502,18 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing", severity="warning"}', value: 1}
       - {eval_time: 21m, expr: 'ALERTS{alertname="LynseKeysDiffer", alertstate="firing"}'}
+  - name: LynseOidcRefreshFailed
+    interval: 1m
+    input_series:
+      - {series: 'lynse_oidc_refresh_failed{job="j",instance="a"}', values: '0x4 1x14 0x10'}
+      - {series: 'lynse_oidc_refresh_failed{job="j",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseOidcRefreshFailed", alertstate="firing"}'}
+      - eval_time: 11m
+        expr: 'ALERTS{alertname="LynseOidcRefreshFailed", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseOidcRefreshFailed", alertstate="firing", job="j", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 21m, expr: 'ALERTS{alertname="LynseOidcRefreshFailed", alertstate="firing"}'}
   - name: LynseTlsReloadFailed
     interval: 1m
     input_series:

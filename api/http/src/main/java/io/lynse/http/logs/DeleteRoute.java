@@ -1,8 +1,8 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
-import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.error.LogErrors;
+import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionOutcome;

@@ -1,11 +1,11 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
-import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.running.RunningQuery;
 import io.lynse.model.request.StoreReads;

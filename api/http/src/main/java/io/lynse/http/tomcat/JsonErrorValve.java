@@ -1,8 +1,8 @@
 package io.lynse.http.tomcat;
 
-import io.lynse.http.origin.AllowedOrigins;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.origin.AllowedOrigins;
 import io.lynse.http.routetable.SeparatePort;
 
 import jakarta.servlet.ServletException;

@@ -24,7 +24,7 @@ class DeclaredMetricsIT {
     /** These metrics exist only with a certain setting, or after their first use. */
     private static final Pattern CONDITIONAL =
             Pattern.compile(
-                    "lynse_(api_keys_reload|tls|embeddings_calls|object_store|expiry_unscheduled|sweep|key_"
+                    "lynse_(api_keys_reload|oidc|tls|embeddings_calls|object_store|expiry_unscheduled|sweep|key_"
                         + "|index_(state|problem|build|linked|unlinked)).*");
 
     @Test

@@ -76,6 +76,9 @@ class AlertsRun {
                             "LynseKeysDiffer",
                             "this run has no keys file; alerts-test.yaml tests the rule"),
                     Map.entry(
+                            "LynseOidcRefreshFailed",
+                            "this run has no OIDC provider; alerts-test.yaml tests the rule"),
+                    Map.entry(
                             "LynseTlsReloadFailed",
                             "this run has no TLS; alerts-test.yaml tests the rule"),
                     Map.entry(
