@@ -256,6 +256,13 @@ public abstract class EventCollector {
         return firstFailure;
     }
 
+    /** Returns whether every event has a time of its own. */
+    protected boolean hasOwnTimes() {
+        return shards.stream()
+                .flatMap(shard -> shard.batches().stream())
+                .allMatch(batch -> batch.withoutTimestamp() == 0);
+    }
+
     protected int shardCount() {
         return shards.size();
     }
@@ -280,7 +287,8 @@ public abstract class EventCollector {
                 if (batch.id.part() == part.number()) count(batch, report.outcome(batch.id));
             }
         }
-        if (report.failure() == null) meters.failed().increment(failed);
+        if (report.failure() == null && report.throttled() == null)
+            meters.failed().increment(failed);
     }
 
     private void count(PendingBatch batch, IngestReport.Outcome outcome) {
@@ -298,6 +306,10 @@ public abstract class EventCollector {
             case IngestReport.Refused(String reason) -> {
                 accepted -= batch.events;
                 fail(batch.firstEvent, batch.events, reason);
+            }
+            case IngestReport.Throttled _ -> {
+                accepted -= batch.events;
+                meters.throttled().increment(batch.events);
             }
             case IngestReport.Failed _ -> accepted -= batch.events;
         }

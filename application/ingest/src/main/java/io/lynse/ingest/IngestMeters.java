@@ -10,6 +10,7 @@ public record IngestMeters(
         Counter stored,
         Counter duplicates,
         Counter failed,
+        Counter throttled,
         Counter bytes,
         Counter withoutTimestamp,
         Counter withoutHost) {
@@ -19,6 +20,7 @@ public record IngestMeters(
                 counter(registry, protocol, "events"),
                 counter(registry, protocol, "duplicate.events"),
                 counter(registry, protocol, "failed.events"),
+                counter(registry, protocol, "throttled.events"),
                 counter(registry, protocol, "bytes"),
                 counter(registry, protocol, "events.without.timestamp"),
                 counter(registry, protocol, "events.without.host"));

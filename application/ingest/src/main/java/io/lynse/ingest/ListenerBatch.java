@@ -25,12 +25,21 @@ import java.util.UUID;
 public final class ListenerBatch extends EventCollector {
     private final IdempotencyKey key = new IdempotencyKey(UUID.randomUUID().toString());
     private final ActiveLogSettings settings;
+    private final StreamBuckets buckets;
+    private final IngestMeters meters;
     private @Nullable List<IngestPart> pending;
+    private boolean admitted;
 
     public ListenerBatch(
-            LogBackend backend, ActiveLogSettings settings, IngestMeters meters, ZoneId zone) {
+            LogBackend backend,
+            ActiveLogSettings settings,
+            StreamBuckets buckets,
+            IngestMeters meters,
+            ZoneId zone) {
         super(backend, settings, meters, RequestMemory.unbounded(), zone);
         this.settings = settings;
+        this.buckets = buckets;
+        this.meters = meters;
         // A sender's messages form one sequence, so equal times must keep their order across
         // batches.
         setOffset(
@@ -39,15 +48,33 @@ public final class ListenerBatch extends EventCollector {
                         : GroupOffset.NONE);
     }
 
+    /** Lets the next commit exceed the ingest rate, because the process is about to stop. */
+    public void ignoreRate() {
+        admitted = true;
+    }
+
     /**
-     * Stores the pending events. No event may be added after the first call.
+     * Stores the pending events, which must belong to one stream. No event may be added after the
+     * first call.
      *
      * @throws LynseException if some events are still pending; the call can then be repeated
      */
     public void commit(Deadline deadline) {
         List<IngestPart> parts = pending != null ? pending : finishParts();
+        var ingest = new Ingest(parts, settings.arrivalMillis(), key, 0, true);
         IngestReport report =
-                store(new Ingest(parts, settings.arrivalMillis(), key, 0, true), deadline);
+                admitted
+                        ? store(ingest, deadline)
+                        : new RateAdmission(buckets, settings.current(), parts, _ -> true)
+                                .store(ingest, whole -> store(whole, deadline));
+        IngestReport.Throttled throttled = report.throttled();
+        if (throttled != null) {
+            if (pending == null) meters.throttled().increment(accepted());
+            pending = parts;
+            throw new LynseException(
+                    new LynseError.Overloaded(throttled.reason(), throttled.retryAfter()));
+        }
+        admitted = true;
         countOutcomes(
                 parts.stream().filter(part -> errorOf(part, report) == null).toList(), report);
         pending = parts.stream().filter(part -> errorOf(part, report) != null).toList();

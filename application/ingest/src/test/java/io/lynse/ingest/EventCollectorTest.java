@@ -35,6 +35,7 @@ class EventCollectorTest {
                 new ListenerBatch(
                         new DroppingBackend(duplicates),
                         new DefaultSettings(),
+                        new StreamBuckets(System::nanoTime),
                         IngestMeters.register(registry, IngestProtocol.LOKI),
                         ZoneOffset.UTC);
         add(batch, "no id", null);

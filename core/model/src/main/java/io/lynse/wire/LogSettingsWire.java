@@ -1,5 +1,6 @@
 package io.lynse.wire;
 
+import io.lynse.model.logs.IngestRate;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
 import io.lynse.model.logs.StreamPattern;
@@ -22,6 +23,8 @@ public final class LogSettingsWire {
                 .setAcceptedClockMillis(settings.acceptedClockMillis())
                 .setSlicedFromMillis(settings.slicedFromMillis())
                 .addAllRules(settings.rules().stream().map(LogSettingsWire::message).toList())
+                .addAllIngestRates(
+                        settings.ingestRates().stream().map(LogSettingsWire::message).toList())
                 .build();
     }
 
@@ -30,6 +33,13 @@ public final class LogSettingsWire {
         if (rule.retention() != null) out.setRetentionMillis(rule.retention().toMillis());
         if (rule.rawBytesMax() != null) out.setRawBytesMax(rule.rawBytesMax());
         return out.build();
+    }
+
+    private static RecordedLogSettings.IngestRate message(IngestRate rate) {
+        return RecordedLogSettings.IngestRate.newBuilder()
+                .setPattern(rate.pattern().text())
+                .setBytesPerSecond(rate.bytesPerSecond())
+                .build();
     }
 
     /** Throws IllegalArgumentException if a value is out of range. */
@@ -42,7 +52,12 @@ public final class LogSettingsWire {
                 message.getCoordinatorCount(),
                 message.getAcceptedClockMillis(),
                 message.getRulesList().stream().map(LogSettingsWire::rule).toList(),
-                message.getSlicedFromMillis());
+                message.getSlicedFromMillis(),
+                message.getIngestRatesList().stream().map(LogSettingsWire::rate).toList());
+    }
+
+    private static IngestRate rate(RecordedLogSettings.IngestRate message) {
+        return new IngestRate(new StreamPattern(message.getPattern()), message.getBytesPerSecond());
     }
 
     private static RetentionRule rule(RecordedLogSettings.Rule message) {

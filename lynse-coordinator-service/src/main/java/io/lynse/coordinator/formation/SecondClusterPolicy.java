@@ -43,7 +43,8 @@ public final class SecondClusterPolicy {
     public static Verdict decide(ClusterImage own, Map<String, Boolean> hasData) {
         if (!own.databases().isEmpty() || hasData.containsValue(true)) return Verdict.KEEP;
         LogSettings settings = own.logSettings();
-        if (settings != null && !settings.rules().isEmpty()) return Verdict.KEEP;
+        if (settings != null && !(settings.rules().isEmpty() && settings.ingestRates().isEmpty()))
+            return Verdict.KEEP;
         boolean allGroupsReported =
                 own.groups().values().stream()
                         .allMatch(

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ConfigValue;
+import io.lynse.model.logs.IngestRate;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
 import io.lynse.model.logs.StreamPattern;
@@ -30,7 +31,20 @@ final class LogSettingsDocument {
             out.put("sliced_from_millis", settings.slicedFromMillis());
         if (!settings.rules().isEmpty())
             out.put("rules", settings.rules().stream().map(LogSettingsDocument::of).toList());
+        if (!settings.ingestRates().isEmpty())
+            out.put(
+                    "ingest_rates",
+                    settings.ingestRates().stream().map(LogSettingsDocument::of).toList());
         return out;
+    }
+
+    private static Map<String, Object> of(IngestRate rate) {
+        return new TreeMap<>(
+                Map.of(
+                        "pattern",
+                        rate.pattern().text(),
+                        "bytes_per_second",
+                        rate.bytesPerSecond()));
     }
 
     /** Zero stands for a limit that the rule does not set. */
@@ -54,7 +68,16 @@ final class LogSettingsDocument {
                 entry.get("coordinator_count").integer(0),
                 entry.get("accepted_clock_millis").integer(0L),
                 entry.get("rules").elements().stream().map(LogSettingsDocument::rule).toList(),
-                entry.get("sliced_from_millis").integer(0L));
+                entry.get("sliced_from_millis").integer(0L),
+                entry.get("ingest_rates").elements().stream()
+                        .map(LogSettingsDocument::rate)
+                        .toList());
+    }
+
+    private static IngestRate rate(ConfigValue entry) {
+        return new IngestRate(
+                new StreamPattern(entry.get("pattern").requiredText()),
+                entry.get("bytes_per_second").integer(0L));
     }
 
     private static RetentionRule rule(ConfigValue entry) {

@@ -337,6 +337,11 @@ public final class ClusterLogBackend
         gate.requireEverywhere(FormatLevel.LOG_LIFECYCLE, deadline);
     }
 
+    /** Like {@link #requireRuleSupport}, for the ingest rates of streams. */
+    void requireIngestRateSupport(Deadline deadline) {
+        gate.requireEverywhere(FormatLevel.TENANTS, deadline);
+    }
+
     @Override
     public void applyRetention(QueryShard shard, BlockExpiry expiry, Deadline deadline) {
         var group = new ShardGroupId(shard.name());

@@ -206,6 +206,7 @@ public final class ClusterLogDeployment implements LogDeployment {
     @Override
     public void record(LogSettings requested, Deadline deadline) {
         if (!requested.rules().isEmpty()) backend.requireRuleSupport(deadline);
+        if (!requested.ingestRates().isEmpty()) backend.requireIngestRateSupport(deadline);
         ClusterImage image = authority.confirmedImage(deadline);
         requireUpgraded(image);
         // The request may be based on an older image, and must not move the start of the slices.

@@ -187,7 +187,8 @@ class StateDocumentTest {
         LogSettings settings =
                 LogSettings.of(Duration.ofDays(7), 256)
                         .withRule(audit, new RetentionRule(audit, Duration.ofDays(365), null))
-                        .withRule(debug, new RetentionRule(debug, null, 1L << 40));
+                        .withRule(debug, new RetentionRule(debug, null, 1L << 40))
+                        .withIngestRate(debug, 1L << 33);
         ClusterImage image =
                 IMAGE.apply(
                                 new MetadataRecord.FormatLevelRaised(

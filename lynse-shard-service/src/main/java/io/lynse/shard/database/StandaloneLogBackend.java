@@ -130,6 +130,9 @@ public final class StandaloneLogBackend
     }
 
     void record(LogSettings settings, Deadline deadline) {
+        if (!settings.ingestRates().isEmpty())
+            FormatLevel.TENANTS.requireEnabled(
+                    membership.finalizedLevel(), "ingest rates of streams");
         RecordedLogSettings message = LogSettingsWire.message(settings);
         // An older build must refuse an entry with rules, and must accept any other.
         if (settings.rules().isEmpty()) {

@@ -26,6 +26,7 @@ import java.util.Map;
 final class RetentionCommand implements Runnable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
     private static final String PATTERN = "a stream name, in which * matches any text";
+    private static final String RATE = "ingest_bytes_per_second";
     private static final String YES = "make the change; without this option, nothing changes";
 
     @Spec
@@ -42,7 +43,8 @@ final class RetentionCommand implements Runnable {
     @Command(
             name = "show",
             description =
-                    "Shows the retention, each node's setting and the rules. This is the default.")
+                    "Shows the retention, each node's setting, the rules and the ingest rates. This"
+                        + " is the default.")
     void show() {
         JsonNode data;
         try (LynseClient client = connect()) {
@@ -66,6 +68,10 @@ final class RetentionCommand implements Runnable {
         data.path("rules")
                 .forEach(
                         rule -> print("  " + rule.path("stream").asString() + ": " + limits(rule)));
+        if (!data.path("ingest_rates").isEmpty())
+            print("Ingest rates, of which the first match applies:");
+        for (JsonNode rate : data.path("ingest_rates"))
+            print("  " + rate.path("stream").asString() + ": " + rate(rate.path(RATE)));
         data.path("problems")
                 .forEach(
                         each ->
@@ -122,6 +128,40 @@ final class RetentionCommand implements Runnable {
             @Parameters(paramLabel = "PATTERN", description = PATTERN) String pattern,
             @Option(names = "--yes", description = YES) boolean confirmed) {
         change(Map.of("stream", pattern, "remove", true, "confirm", confirmed));
+    }
+
+    @Command(
+            name = "set-rate",
+            description =
+                    "Limits the bytes per second that each node accepts for each stream of a"
+                        + " pattern.")
+    void setRate(
+            @Parameters(paramLabel = "PATTERN", description = PATTERN) String pattern,
+            @Parameters(paramLabel = "SIZE", description = "such as 200kb") String size) {
+        changeRate(Map.of("stream", pattern, RATE, size, "confirm", true));
+    }
+
+    @Command(name = "remove-rate", description = "Removes the ingest rate of a pattern.")
+    void removeRate(@Parameters(paramLabel = "PATTERN", description = PATTERN) String pattern) {
+        changeRate(Map.of("stream", pattern, "remove_ingest_rate", true, "confirm", true));
+    }
+
+    private void changeRate(Map<String, ?> body) {
+        try (LynseClient client = connect()) {
+            JsonNode result = client.call("/cluster/set-retention", body);
+            print(
+                    "Ingest rate for %s: %s -> %s"
+                            .formatted(
+                                    body.get("stream"),
+                                    rate(result.path("previous_" + RATE)),
+                                    rate(result.path(RATE))));
+        }
+    }
+
+    private static String rate(JsonNode bytesPerSecond) {
+        return bytesPerSecond.isNumber()
+                ? Quantities.binarySize(bytesPerSecond.asLong()) + " per second"
+                : "no rate";
     }
 
     @Command(

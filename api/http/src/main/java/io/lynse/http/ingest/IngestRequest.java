@@ -4,11 +4,13 @@ import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.extract.EpochTimes;
+import io.lynse.events.model.ContentHasher;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.Rotation;
 import io.lynse.http.codec.BinaryRequest;
+import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrorCodes;
 import io.lynse.http.error.LogErrors;
@@ -21,7 +23,10 @@ import io.lynse.ingest.EventOrigin;
 import io.lynse.ingest.GroupOffset;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.IngestMeters;
+import io.lynse.ingest.RateAdmission;
+import io.lynse.ingest.RetryIds;
 import io.lynse.ingest.RetryKeys;
+import io.lynse.ingest.StreamBuckets;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.IdempotencyKey;
@@ -35,8 +40,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * One ingest request. A route reads the body and adds its events, and then commits them. Nothing is
@@ -55,6 +62,8 @@ public final class IngestRequest extends EventCollector {
     private final LogBackend backend;
     private final ActiveLogSettings settings;
     private final RetryKeys retryKeys;
+    private final StreamBuckets buckets;
+    private final Predicate<String> writable;
     private final Deadline deadline;
     private final @Nullable IdempotencyKey key;
     private final IngestBody body;
@@ -68,6 +77,8 @@ public final class IngestRequest extends EventCollector {
             LogBackend backend,
             ActiveLogSettings settings,
             RetryKeys retryKeys,
+            StreamBuckets buckets,
+            Predicate<String> writable,
             IngestMeters meters,
             Deadline deadline)
             throws IOException {
@@ -77,6 +88,8 @@ public final class IngestRequest extends EventCollector {
         this.backend = backend;
         this.settings = settings;
         this.retryKeys = retryKeys;
+        this.buckets = buckets;
+        this.writable = writable;
         this.deadline = deadline;
         key = IdempotencyHeader.key(http, response);
         body = new IngestBody(http, key != null);
@@ -182,26 +195,31 @@ public final class IngestRequest extends EventCollector {
      * @param partial whether to store events even if another group of the request is known to be
      *     down
      * @throws LynseException if the request failed before anything was sent
+     * @throws HttpRejection with status 429 if a stream is throttled, unless the commit is partial
      */
     public IngestReport commitEach(boolean partial) {
         pacer.setDeadline(null);
         List<IngestPart> parts = finishParts();
-        IngestReport report =
-                key != null
-                        ? store(
-                                new Ingest(
-                                        parts,
-                                        settings.arrivalMillis(),
-                                        key,
-                                        digest(),
-                                        false,
-                                        isRotatable()),
-                                deadline)
-                        : storeWithoutKey(parts, partial);
+        IngestReport report = storeAttempt(parts, partial);
         countOutcomes(parts, report);
+        IngestReport.Throttled throttled = report.throttled();
+        if (throttled != null && !partial && report.failure() == null) throw rejection(throttled);
         if (lines != null) passOffsets(lines, parts, report.rotation());
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp());
         return report;
+    }
+
+    private HttpRejection rejection(IngestReport.Throttled throttled) {
+        String others =
+                accepted() == 0
+                        ? ""
+                        : " The events of other streams were stored. Send the whole request again,"
+                              + " unchanged.";
+        return new HttpRejection(
+                429,
+                ErrorCodes.QUOTA_EXCEEDED,
+                throttled.reason() + others,
+                throttled.retryAfter());
     }
 
     /** With another routing, a write id would stand for other events. */
@@ -234,32 +252,79 @@ public final class IngestRequest extends EventCollector {
         return new IdempotencyKey(prefix + UUID.randomUUID());
     }
 
-    private IngestReport storeWithoutKey(List<IngestPart> parts, boolean partial) {
+    /** Stores the request, and continues an earlier attempt if this process has seen one fail. */
+    private IngestReport storeAttempt(List<IngestPart> parts, boolean partial) {
+        long digest = key == null ? 0 : digest();
         // With another number of groups or another split, a write id would stand for other events.
-        long fingerprint = body.fingerprint() + shardCount();
+        long fingerprint =
+                (key == null
+                                ? body.fingerprint()
+                                : new ContentHasher().put(key.text()).put(digest).finish().high())
+                        + shardCount();
         for (IngestPart part : parts)
             fingerprint = 31 * (31 * fingerprint + part.shard()) + part.events();
-        IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
-        IdempotencyKey generated = earlier != null ? earlier : generateKey();
+
+        var rates = new RateAdmission(buckets, settings.current(), parts, writable);
+        RetryKeys.Attempt earlier = retryKeys.take(fingerprint, System.nanoTime());
+        // A sender that retries single items never repeats the streams that were admitted.
+        RetryKeys.Attempt attempt =
+                earlier != null
+                        ? earlier
+                        : new RetryKeys.Attempt(
+                                key != null ? key : generateKey(),
+                                rates.canSplit() && !partial ? new BitSet() : null);
+        BitSet storedStreams = attempt.storedStreams();
+        var ingest =
+                new Ingest(
+                        storedStreams == null
+                                ? parts
+                                : RetryIds.addTo(
+                                        parts,
+                                        idSeed(attempt.key(), digest, fingerprint),
+                                        memory()),
+                        settings.arrivalMillis(),
+                        attempt.key(),
+                        digest,
+                        partial && key == null,
+                        key != null
+                                ? isRotatable()
+                                : attempt.key().text().startsWith(ROTATABLE_KEY_PREFIX));
+
         boolean storedInPart = earlier != null;
         try {
-            IngestReport report =
-                    store(
-                            new Ingest(
-                                    parts,
-                                    settings.arrivalMillis(),
-                                    generated,
-                                    0,
-                                    partial,
-                                    generated.text().startsWith(ROTATABLE_KEY_PREFIX)),
-                            deadline);
+            IngestReport report;
+            if (storedStreams != null) {
+                report = rates.store(ingest, storedStreams, each -> store(each, deadline));
+            } else if (earlier == null) {
+                report = rates.store(ingest, each -> store(each, deadline));
+            } else {
+                // The earlier attempt was admitted whole, and only the same parts are recognized.
+                report = store(ingest, deadline);
+            }
             LynseError failure = report.failure();
-            storedInPart =
-                    failure != null
-                            && (storedInPart || failure instanceof LynseError.OutcomeUnknown);
+            boolean throttled = report.throttled() != null;
+            boolean inDoubt = failure instanceof LynseError.OutcomeUnknown;
+            if (storedStreams != null) {
+                storedInPart =
+                        (failure != null || throttled)
+                                && (storedInPart || inDoubt || !storedStreams.isEmpty());
+            } else {
+                storedInPart =
+                        key == null && failure != null && !throttled && (storedInPart || inDoubt);
+            }
             return report;
         } finally {
-            if (storedInPart) retryKeys.put(fingerprint, generated, System.nanoTime());
+            if (storedInPart) retryKeys.put(fingerprint, attempt, System.nanoTime());
         }
+    }
+
+    /**
+     * Another node can recognize a retry only by the client's key or by the content. Without times
+     * of their own, equal events can be new ones, so the content does not identify them.
+     */
+    private String idSeed(IdempotencyKey attemptKey, long digest, long fingerprint) {
+        return key == null && hasOwnTimes()
+                ? Long.toString(fingerprint)
+                : attemptKey.text() + " " + digest;
     }
 }

@@ -1,11 +1,14 @@
 package io.lynse.http.ingest;
 
 import io.lynse.backend.LogBackend;
+import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.KeyScope;
 import io.lynse.http.scope.ScopedLogBackend;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.ListenerBatch;
 import io.lynse.ingest.RetryKeys;
+import io.lynse.ingest.StreamBuckets;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.request.Deadline;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,6 +33,7 @@ public final class IngestService {
     private final ActiveLogSettings settings;
     private final Duration requestTimeout;
     private final RetryKeys retryKeys = new RetryKeys();
+    private final StreamBuckets buckets = new StreamBuckets(System::nanoTime);
     private final Map<IngestProtocol, IngestMeters> meters = new EnumMap<>(IngestProtocol.class);
 
     IngestService(
@@ -55,12 +59,15 @@ public final class IngestService {
     public IngestRequest begin(
             HttpServletRequest request, HttpServletResponse response, IngestProtocol protocol)
             throws IOException {
+        KeyScope scope = Caller.scope();
         return new IngestRequest(
                 request,
                 response,
                 ScopedLogBackend.forCaller(backend.get()),
                 settings,
                 retryKeys,
+                buckets,
+                stream -> scope.allows(KeyScope.Kind.STREAM, stream),
                 Objects.requireNonNull(meters.get(protocol)),
                 Deadline.after(requestTimeout));
     }
@@ -72,6 +79,10 @@ public final class IngestService {
      */
     public ListenerBatch beginBatch(IngestProtocol protocol, ZoneId zone) {
         return new ListenerBatch(
-                backend.get(), settings, Objects.requireNonNull(meters.get(protocol)), zone);
+                backend.get(),
+                settings,
+                buckets,
+                Objects.requireNonNull(meters.get(protocol)),
+                zone);
     }
 }

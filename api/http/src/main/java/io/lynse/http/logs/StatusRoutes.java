@@ -95,6 +95,8 @@ final class StatusRoutes {
                                 index.put("retention_rule", RetentionStatus.ruleJson(rule));
                                 index.put("raw_bytes", rawBytes.getOrDefault(name, 0L));
                             });
+            current.ingestRateFor(name)
+                    .ifPresent(rate -> index.put("ingest_bytes_per_second", rate.bytesPerSecond()));
             indexes.add(index);
         }
         LogEnvelope.send(response, Map.of("indexes", indexes));

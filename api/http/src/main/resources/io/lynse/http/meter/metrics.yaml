@@ -113,6 +113,8 @@ log-ingest:
     Events that were dropped as a [repeated Loki entry](shipper-protocols.md#repeated-entries), or because their `_id`
     is already stored.
   lynse_logs_ingest_failed_events_total{protocol}: Events that were refused in an otherwise successful request.
+  lynse_logs_ingest_throttled_events_total{protocol}: >-
+    Events that were refused or delayed by [the ingest rate of their stream](log-ingest.md#ingest-rate-of-a-stream).
   lynse_logs_ingest_events_without_timestamp_total{protocol}: Stored events that were given the receive time.
   lynse_logs_ingest_events_without_host_total{protocol}: >-
     Stored events without a host. They share one [home group](log-ingest.md#sharding).

@@ -23,6 +23,7 @@ Status:
           partition_count: integer
           recorded: boolean
           rules: [{stream: string, retention: string|null, max_size_bytes: integer|null}]
+          ingest_rates~: [{stream: string, ingest_bytes_per_second: integer}]
           nodes: [{node: string, retention: string|null, partition_count: integer|null, clock: string}]
           silent_nodes: [string]
           problems: [{code: string, cause: string, action: string}]
@@ -129,10 +130,12 @@ Retention:
       summary: Report what a change of the retention would delete, and make it if confirmed
       description: >-
         Without stream, the retention is required unless accept_clock is true. With stream, the request sets the rule of that
-        name or pattern to retention, max_size or both, or removes the rule.
+        name or pattern to retention, max_size or both, or removes the rule. The pattern's ingest rate is set and removed
+        separately, and a part that the request does not mention stays as it is.
       body:
         {retention~: {type: string, example: 30d}, accept_clock~: boolean, confirm~: boolean,
-         stream~: {type: string, example: "debug-*"}, max_size~: {type: string, example: 10gb}, remove~: boolean}
+         stream~: {type: string, example: "debug-*"}, max_size~: {type: string, example: 10gb}, remove~: boolean,
+         ingest_bytes_per_second~: {type: string, example: 200kb}, remove_ingest_rate~: boolean}
       params:
         changed: boolean
         previous: string
@@ -140,6 +143,8 @@ Retention:
         rule_count~: integer
         previous_rule~: object|null
         rule~: object|null
+        previous_ingest_bytes_per_second~: integer|null
+        ingest_bytes_per_second~: integer|null
         deletes:
           {arrived_before: string, events: integer, stored_bytes: integer, unavailable_groups: [string],
            streams: [{name: string, events: integer, stored_bytes: integer}]}

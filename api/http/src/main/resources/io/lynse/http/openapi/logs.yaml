@@ -99,6 +99,7 @@ Log queries:
         data:
           indexes:
             - {name: string, retention_period: string, replication_factor: integer, stored_bytes: integer|null, raw_bytes~: integer,
+               ingest_bytes_per_second~: integer,
                retention_rule~: {stream: string, retention: string|null, max_size_bytes: integer|null}}
     DELETE /api/v1/indexes/{name}:
       summary: Drop an index with all its events

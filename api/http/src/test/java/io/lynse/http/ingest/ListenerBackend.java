@@ -10,6 +10,7 @@ import io.lynse.events.model.IngestReport;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.ListenerBatch;
+import io.lynse.ingest.StreamBuckets;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.SkippedEvents;
@@ -44,6 +45,7 @@ public final class ListenerBackend implements LogBackend {
                 this,
                 ActiveLogSettings.of(
                         new Binder(List.of()).bindOrCreate("logs", LogApiSettings.class)),
+                new StreamBuckets(System::nanoTime),
                 IngestMeters.register(registry, IngestProtocol.SYSLOG),
                 ZoneOffset.UTC);
     }

@@ -13,6 +13,7 @@ import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.InvalidIndexException;
 import io.lynse.ingest.RetryKeys;
+import io.lynse.ingest.StreamBuckets;
 import io.lynse.ingest.TextSlice;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryBudget;
@@ -106,6 +107,8 @@ class ParsePacingTest {
                 ActiveLogSettings.of(
                         new Binder(List.of()).bindOrCreate("logs", LogApiSettings.class)),
                 new RetryKeys(),
+                new StreamBuckets(System::nanoTime),
+                _ -> true,
                 IngestMeters.register(new SimpleMeterRegistry(), IngestProtocol.RAW),
                 Deadline.after(timeout));
     }

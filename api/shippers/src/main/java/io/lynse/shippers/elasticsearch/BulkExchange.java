@@ -65,6 +65,7 @@ final class BulkExchange {
         var head = new JsonOut(128).raw("{\"took\":");
         head.number(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
         LynseError failure = report.failure();
+        IngestReport.Throttled throttled = report.throttled();
         if (failure != null) {
             LogError error = LogErrors.of(failure);
             if (!retriesItems || error.status() < 500) throw new LynseException(failure);
@@ -75,6 +76,13 @@ final class BulkExchange {
                 LogErrors.setHeaders(response, error);
                 new DocumentStatus(status, "unavailable_shards_exception", error.message())
                         .writeMembers(head);
+            }
+        } else if (throttled != null) {
+            response.setHeader(
+                    "Retry-After", Long.toString(throttled.retryAfter().toSeconds() + 1));
+            if (request.accepted() == 0) {
+                response.setStatus(429);
+                DocumentStatus.of(throttled).writeMembers(head);
             }
         } else if (readsOnlyStatus && request.accepted() == 0 && request.failed() > 0) {
             // After a 422, syslog-ng counts the batch as dropped. After a 400, it would repeat the

@@ -54,13 +54,18 @@ final class BulkItems {
             }
             case DocumentEvents.Added(_, EventPlace(BatchId batch, int position)) ->
                     reserve(json.size())
-                            .put(action.name().equals("create") ? CREATE : INDEX)
+                            .put(conflictsIfRepeated(action) ? CREATE : INDEX)
                             .putInt(batch.shard())
                             .putInt(batch.part())
                             .putInt(batch.index())
                             .putInt(position);
         }
         records.putInt(json.size()).put(json.toBytes());
+    }
+
+    /** A document without an id is repeated only by the retry of a throttled request. */
+    private static boolean conflictsIfRepeated(BulkAction action) {
+        return action.name().equals("create") && action.id() != null && !action.id().isEmpty();
     }
 
     private ByteBuffer reserve(int jsonBytes) {

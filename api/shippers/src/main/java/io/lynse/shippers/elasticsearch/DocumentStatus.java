@@ -44,10 +44,15 @@ record DocumentStatus(int status, String kind, @Nullable String reason) {
                 yield createOnly ? EXISTS : UNCHANGED;
             }
             case IngestReport.Refused(String reason) -> invalid("validation_exception", reason);
+            case IngestReport.Throttled throttled -> of(throttled);
             // 429 is the only item status that all bulk clients retry.
             case IngestReport.Failed(LynseError error) ->
                     new DocumentStatus(429, "unavailable_shards_exception", error.message());
         };
+    }
+
+    static DocumentStatus of(IngestReport.Throttled throttled) {
+        return new DocumentStatus(429, "es_rejected_execution_exception", throttled.reason());
     }
 
     boolean failed() {

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * Stores the queued messages. One batch is in flight at a time, which keeps the order of each
- * sender. A batch is retried until it is stored, so an outage fills the queue and blocks the
- * connections.
+ * sender. A batch is retried until it is stored, so an outage or the stream's ingest rate fills the
+ * queue and blocks the connections.
  */
 final class SyslogWriter {
     private static final Logger log = LoggerFactory.getLogger(SyslogWriter.class);
@@ -100,6 +100,7 @@ final class SyslogWriter {
             try {
                 requireOpenGates();
                 if (batch == null) batch = parseBatch();
+                if (stopping) batch.ignoreRate();
                 batch.commit(Deadline.after(ATTEMPT_TIMEOUT));
                 if (batch.failed() > 0)
                     incidents.record(

@@ -8,7 +8,6 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.logs.LogSettings;
-import io.lynse.model.logs.RetentionRule;
 import io.lynse.model.logs.StreamPattern;
 import io.lynse.model.request.Deadline;
 import io.lynse.task.PeriodicTask;
@@ -30,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs {@link LogSettingsPolicy} and {@link RetentionClock} on one node. Every node surveys the
@@ -253,53 +253,47 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
         return change;
     }
 
-    /**
-     * The effect of a command on one rule.
-     *
-     * @param retention the default retention
-     * @param previous null if the pattern had no rule
-     */
-    public record RuleChange(
-            Duration retention, @Nullable RetentionRule previous, ExpiryPreview deletion) {}
+    /** The effect of a command on the rule and the ingest rate of one pattern. */
+    public record RuleChange(LogSettings before, LogSettings after, ExpiryPreview deletion) {}
 
     /**
-     * Previews the change of a rule, and makes it if it is confirmed.
+     * Previews the change of a pattern's rule or ingest rate, and makes it if it is confirmed.
      *
-     * @param rule replaces the pattern's rule; null to remove it
+     * @param edit returns the changed settings; it is called more than once
      */
     public RuleChange changeRule(
             StreamPattern pattern,
-            @Nullable RetentionRule rule,
+            UnaryOperator<LogSettings> edit,
             boolean confirmed,
             Deadline deadline) {
         SettingsSurvey survey = refresh();
         LogSettings before = current();
-        LogSettings after = withRule(survey, pattern, rule);
+        LogSettings after = edited(survey, edit);
         RetentionClock now =
                 Objects.requireNonNullElse(clock, new RetentionClock(survey.agreedMillis(), 0));
         var change =
                 new RuleChange(
-                        before.retention(),
-                        before.findRule(pattern).orElse(null),
+                        before,
+                        after,
                         ExpiryPreview.read(
                                 deployment.shards(),
                                 plan(after, after.retention(), now, survey),
                                 deadline));
         if (!confirmed) return change;
-        if (LogSettingsPolicy.mayDeleteMore(before, after, pattern))
+        if (!before.rules().equals(after.rules())
+                && LogSettingsPolicy.mayDeleteMore(before, after, pattern))
             change.deletion().requireComplete();
         lock.lock();
         try {
             // The settings are read again, so that a concurrent change is not undone.
-            deployment.record(withRule(survey, pattern, rule), deadline);
+            deployment.record(edited(survey, edit), deadline);
         } finally {
             lock.unlock();
         }
         return change;
     }
 
-    private LogSettings withRule(
-            SettingsSurvey survey, StreamPattern pattern, @Nullable RetentionRule rule) {
+    private LogSettings edited(SettingsSurvey survey, UnaryOperator<LogSettings> edit) {
         LogSettings recorded = deployment.recorded();
         // A rule is recorded with the default retention, and a silent node may have a longer one.
         if (recorded == null && !survey.isComplete(null)) {
@@ -309,12 +303,8 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                                 + " its own; start or upgrade all nodes, or run lynse retention set"
                                 + " first"));
         }
-        LogSettings before = LogSettingsPolicy.current(recorded, survey);
-        if (rule == null && before.findRule(pattern).isEmpty())
-            throw new LynseException(
-                    LynseError.invalid("stream", "stream: there is no rule for " + pattern.text()));
-        LogSettings after = before.withRule(pattern, rule);
-        if (after.rules().size() > LogSettings.RULES_MAX) {
+        LogSettings after = edit.apply(LogSettingsPolicy.current(recorded, survey));
+        if (Math.max(after.rules().size(), after.ingestRates().size()) > LogSettings.RULES_MAX) {
             throw new LynseException(
                     LynseError.invalid(
                             "stream",

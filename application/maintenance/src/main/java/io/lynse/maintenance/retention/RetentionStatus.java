@@ -3,6 +3,7 @@ package io.lynse.maintenance.retention;
 import io.lynse.backend.health.HealthProblem;
 import io.lynse.backend.health.HealthProblem.Level;
 import io.lynse.backend.health.HealthReport;
+import io.lynse.model.logs.IngestRate;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
 
@@ -248,6 +249,9 @@ public record RetentionStatus(
         json.put("recorded", recorded != null);
         json.put("rules", settings().rules().stream().map(RetentionStatus::ruleJson).toList());
         json.put(
+                "ingest_rates",
+                settings().ingestRates().stream().map(RetentionStatus::rateJson).toList());
+        json.put(
                 "nodes",
                 survey.reports().stream()
                         .sorted(Comparator.comparing(SettingsReport::node))
@@ -268,6 +272,13 @@ public record RetentionStatus(
                                                         "action",
                                                         each.action())))
                         .toList());
+        return json;
+    }
+
+    private static Map<String, Object> rateJson(IngestRate rate) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("stream", rate.pattern().text());
+        json.put("ingest_bytes_per_second", rate.bytesPerSecond());
         return json;
     }
 

@@ -40,6 +40,7 @@ import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.logs.IngestRate;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
 import io.lynse.model.logs.StreamPattern;
@@ -77,7 +78,8 @@ class MetadataWireTest {
                             new RetentionRule(
                                     new StreamPattern("audit"), Duration.ofDays(365), null),
                             new RetentionRule(new StreamPattern("debug-*"), null, 1L << 40)),
-                    1_700_000_000_000L);
+                    1_700_000_000_000L,
+                    List.of(new IngestRate(new StreamPattern("team-*"), 1L << 33)));
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param rules the limits of individual streams, most specific first. Only commands change them.
  * @param slicedFromMillis the event time, in Unix time, from which entries with content ids are
  *     routed by time slices; 0 if none are. Once set, it never changes.
+ * @param ingestRates the rates of individual streams, most specific first
  */
 public record LogSettings(
         Duration retention,
@@ -33,7 +34,8 @@ public record LogSettings(
         int coordinatorCount,
         long acceptedClockMillis,
         List<RetentionRule> rules,
-        long slicedFromMillis) {
+        long slicedFromMillis,
+        List<IngestRate> ingestRates) {
 
     /** What chose the retention. */
     public enum Origin {
@@ -85,11 +87,17 @@ public record LogSettings(
                                 Comparator.comparing(
                                         RetentionRule::pattern, StreamPattern.MOST_SPECIFIC_FIRST))
                         .toList();
+        ingestRates =
+                ingestRates.stream()
+                        .sorted(
+                                Comparator.comparing(
+                                        IngestRate::pattern, StreamPattern.MOST_SPECIFIC_FIRST))
+                        .toList();
     }
 
     public static LogSettings of(Duration retention, int partitionCount) {
         return new LogSettings(
-                retention, partitionCount, Origin.FILES, List.of(), 0, 0, List.of(), 0);
+                retention, partitionCount, Origin.FILES, List.of(), 0, 0, List.of(), 0, List.of());
     }
 
     /** Returns the settings with a retention that the nodes' files have chosen. */
@@ -102,7 +110,8 @@ public record LogSettings(
                 coordinatorCount,
                 acceptedClockMillis,
                 rules,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
     }
 
     /** Returns the settings with a retention that the given values of the files cannot replace. */
@@ -115,7 +124,8 @@ public record LogSettings(
                 coordinatorCount,
                 acceptedClockMillis,
                 rules,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
     }
 
     /** Returns the settings of a restored deployment, which may have fewer coordinators. */
@@ -128,7 +138,8 @@ public record LogSettings(
                 0,
                 acceptedClockMillis,
                 rules,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
     }
 
     /** Returns the settings in which the pattern has the given rule, or no rule if it is null. */
@@ -144,7 +155,35 @@ public record LogSettings(
                 coordinatorCount,
                 acceptedClockMillis,
                 next,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
+    }
+
+    /** Returns the settings in which the pattern has the given rate, or no rate if it is null. */
+    public LogSettings withIngestRate(StreamPattern pattern, @Nullable Long bytesPerSecond) {
+        var next = new ArrayList<>(ingestRates);
+        next.removeIf(each -> each.pattern().equals(pattern));
+        if (bytesPerSecond != null) next.add(new IngestRate(pattern, bytesPerSecond));
+        return new LogSettings(
+                retention,
+                partitionCount,
+                origin,
+                overridden,
+                coordinatorCount,
+                acceptedClockMillis,
+                rules,
+                slicedFromMillis,
+                next);
+    }
+
+    /** Returns the rate that has exactly this pattern. */
+    public Optional<IngestRate> findIngestRate(StreamPattern pattern) {
+        return ingestRates.stream().filter(rate -> rate.pattern().equals(pattern)).findFirst();
+    }
+
+    /** Returns the most specific rate that matches a stream. */
+    public Optional<IngestRate> ingestRateFor(String stream) {
+        return ingestRates.stream().filter(rate -> rate.pattern().matches(stream)).findFirst();
     }
 
     /** Returns the rule that has exactly this pattern. */
@@ -188,7 +227,8 @@ public record LogSettings(
                 next,
                 acceptedClockMillis,
                 rules,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
     }
 
     public LogSettings withAcceptedClock(long nextMillis) {
@@ -200,7 +240,8 @@ public record LogSettings(
                 coordinatorCount,
                 nextMillis,
                 rules,
-                slicedFromMillis);
+                slicedFromMillis,
+                ingestRates);
     }
 
     public LogSettings withSlicedFrom(long nextMillis) {
@@ -212,6 +253,7 @@ public record LogSettings(
                 coordinatorCount,
                 acceptedClockMillis,
                 rules,
-                nextMillis);
+                nextMillis,
+                ingestRates);
     }
 }

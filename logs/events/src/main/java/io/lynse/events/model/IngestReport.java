@@ -6,7 +6,9 @@ import io.lynse.model.logs.SkippedEvents;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ public final class IngestReport {
 
     /** The group did not acknowledge the events. */
     public record Failed(LynseError error) implements Outcome {}
+
+    /** The events are not stored, because their stream has exceeded its ingest rate. */
+    public record Throttled(String reason, Duration retryAfter) implements Outcome {}
 
     private final Ingest ingest;
     private final Map<BatchId, Outcome> outcomes = new HashMap<>();
@@ -76,9 +81,18 @@ public final class IngestReport {
         return Objects.requireNonNull(outcomes.get(batch), "the batch has no outcome");
     }
 
+    /** Returns the throttled outcome with the longest wait, or null if there is none. */
+    public synchronized @Nullable Throttled throttled() {
+        return outcomes.values().stream()
+                .filter(Throttled.class::isInstance)
+                .map(Throttled.class::cast)
+                .max(Comparator.comparing(Throttled::retryAfter))
+                .orElse(null);
+    }
+
     /**
-     * Returns the error of the whole request, or null if every event was stored or refused. If
-     * nothing was stored, it is the first cause. Otherwise it says what was stored.
+     * Returns the error of the whole request, or null if no shard group has failed. If nothing was
+     * stored, it is the first cause. Otherwise it says what was stored.
      */
     public synchronized @Nullable LynseError failure() {
         if (causes.isEmpty()) return null;
@@ -122,15 +136,34 @@ public final class IngestReport {
             Ingest ingest,
             Function<String, @Nullable String> refusal,
             Function<List<IngestPart>, IngestReport> store) {
+        return storeUndecided(
+                ingest,
+                events -> {
+                    String reason = refusal.apply(events.stream());
+                    return reason == null ? null : new Refused(reason);
+                },
+                store);
+    }
+
+    /**
+     * Stores the batches whose outcome is not decided yet.
+     *
+     * @param decided returns the outcome of a batch, or null to store the batch
+     * @param store stores the remaining parts
+     */
+    public static IngestReport storeUndecided(
+            Ingest ingest,
+            Function<IngestPart.StreamEvents, @Nullable Outcome> decided,
+            Function<List<IngestPart>, IngestReport> store) {
         var report = new IngestReport(ingest);
         var allowed = new ArrayList<IngestPart>();
         var originalIds = new HashMap<BatchId, BatchId>();
         for (IngestPart part : ingest.parts()) {
             var kept = new ArrayList<IngestPart.StreamEvents>();
             for (int i = 0; i < part.streams().size(); i++) {
-                String reason = refusal.apply(part.streams().get(i).stream());
-                if (reason != null) {
-                    report.record(part, i, new Refused(reason));
+                Outcome outcome = decided.apply(part.streams().get(i));
+                if (outcome != null) {
+                    report.record(part, i, outcome);
                     continue;
                 }
                 originalIds.put(
@@ -147,7 +180,7 @@ public final class IngestReport {
             originalIds.forEach(
                     (id, original) -> report.outcomes.put(original, stored.outcome(id)));
             report.causes.addAll(stored.causes);
-            report.storedEvents = stored.storedEvents;
+            report.storedEvents += stored.storedEvents;
             report.rotation = stored.rotation;
         }
         return report;

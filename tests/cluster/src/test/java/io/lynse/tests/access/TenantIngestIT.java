@@ -1,6 +1,8 @@
 package io.lynse.tests.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
@@ -23,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +36,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Checks in every protocol which stream a tenant writes to. */
+/** Checks in every protocol which stream a tenant writes to, and that its rate applies. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TenantIngestIT {
     private static final String TENANT = "X-Scope-OrgID";
+    private static final String OTLP =
+            """
+            {"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"%s"}}]}]}]}\
+            """;
     private static final String KEYS =
             """
             root admin,read,write root-key-0123456789
@@ -54,7 +62,11 @@ class TenantIngestIT {
                         "lynse.http.api-keys-file",
                         Files.writeString(directory.resolve("keys"), KEYS).toString(),
                         "lynse.logs.otlp-grpc-listen",
-                        "127.0.0.1:" + ports.get(1));
+                        "127.0.0.1:" + ports.get(1),
+                        "lynse.syslog.tcp",
+                        "127.0.0.1:" + ports.get(2),
+                        "lynse.syslog.index",
+                        "devices");
         node = Server.node(directory.resolve("node"), "127.0.0.1", ports.get(0), properties);
     }
 
@@ -102,6 +114,59 @@ class TenantIngestIT {
                 .containsExactlyInAnyOrder("acme", "red");
     }
 
+    @Test
+    void otlpExportersAreToldToRetry() throws IOException {
+        exhaust("acme-slow");
+
+        ApiResponse own = post("one", "/v1/logs", Map.of("X-Index", "acme-slow"), OTLP);
+        ApiResponse foreign = post("two", "/v1/logs", Map.of("X-Index", "acme-slow"), OTLP);
+
+        assertThat(own.status()).isEqualTo(429);
+        assertThat(foreign.status()).isEqualTo(400);
+        assertThatThrownBy(
+                        () ->
+                                exportOverGrpc(
+                                        Map.of(
+                                                "authorization",
+                                                "Bearer one-key-0123456789",
+                                                "X-Index",
+                                                "acme-slow")))
+                .hasMessageContainingAll("UNAVAILABLE", "acme-slow");
+    }
+
+    @Test
+    void syslogMessagesWaitForTheRate() throws IOException {
+        exhaust("devices");
+        Api root = node.api().withKey("root-key-0123456789");
+
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(2))) {
+            socket.getOutputStream().write("<13>delayed\n".getBytes(StandardCharsets.UTF_8));
+        }
+
+        await().until(
+                        () ->
+                                root.metric(
+                                                "lynse_logs_ingest_throttled_events_total{protocol=\"syslog\"}")
+                                        == 1);
+        assertThat(query("from devices delayed")).isEmpty();
+        setRate("devices", "1mb");
+        await().untilAsserted(() -> assertThat(query("from devices delayed")).hasSize(1));
+    }
+
+    /** Leaves the stream with a debt of hours. */
+    private void exhaust(String stream) throws IOException {
+        setRate(stream, "1b");
+        post("root", "/api/v1/ingest/raw", Map.of("X-Index", stream), "y".repeat(20_000));
+    }
+
+    private void setRate(String stream, String rate) throws IOException {
+        node.api()
+                .withKey("root-key-0123456789")
+                .call(
+                        "/cluster/set-retention",
+                        Map.of("stream", stream, "ingest_bytes_per_second", rate, "confirm", true));
+    }
+
     /** Sends one event that names no stream, and returns the streams that have it. */
     private List<String> streamsOfEvent(String path, String key, Map<String, String> headers)
             throws IOException {
@@ -109,10 +174,7 @@ class TenantIngestIT {
         String body =
                 switch (path) {
                     case "/_bulk" -> "{\"index\":{}}\n{\"message\":\"%s\"}\n";
-                    case "/v1/logs", "/otlp/v1/logs" ->
-                            """
-                            {"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"%s"}}]}]}]}\
-                            """;
+                    case "/v1/logs", "/otlp/v1/logs" -> OTLP;
                     case "/loki/api/v1/push" ->
                             """
                             {"streams":[{"stream":{"job":"a"},"values":[["0","%s"]]}]}\

@@ -51,6 +51,10 @@ class OperatorCommandsIT {
         lynse.run("retention", "set-rule", "debug-*", "--retention=2d", "--yes");
         assertThat(lynse.run("retention", "show")).contains("Retention: 3d", "debug-*: 2d");
 
+        lynse.run("retention", "set-rate", "debug-*", "200kb");
+        assertThat(lynse.run("retention", "show")).contains("debug-*: 2d", "KiB per second");
+
+        lynse.run("retention", "remove-rate", "debug-*");
         lynse.run("retention", "remove-rule", "debug-*", "--yes");
         lynse.run("retention", "accept-clock", "--yes");
         assertThat(lynse.run("retention", "show"))
