@@ -8,6 +8,7 @@ import io.lynse.events.model.EventId;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.LogSettings;
@@ -74,7 +75,7 @@ class EventCollectorTest {
 
         @Override
         public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
-            var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, true);
+            var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, true, StreamLimit.RAISED);
             entries.appendInOrder(
                     ingest.parts(), (_, _) -> new SkippedEvents(duplicates, new BitSet()));
             return entries.report();

@@ -42,6 +42,9 @@ import java.util.function.Function;
 final class StreamCommits implements DatasetFiles {
     private static final Logger log = LoggerFactory.getLogger(StreamCommits.class);
 
+    /** The cost of creating and fsyncing a segment file, as an equivalent of written bytes. */
+    static final long SEGMENT_COST_BYTES = 16 << 10;
+
     /** The blocks that one entry expired, by their first sequence numbers. */
     private record Expiry(Lsn lsn, Set<Long> blocks) {}
 
@@ -257,7 +260,8 @@ final class StreamCommits implements DatasetFiles {
     @Override
     public long fixedCommitBytes() {
         Revision current = last;
-        return current == null ? 0 : current.commit.manifestBytes();
+        long manifestBytes = current == null ? 0 : current.commit.manifestBytes();
+        return manifestBytes + SEGMENT_COST_BYTES * table.totals().memtables();
     }
 
     /** Notes that a block has become remote. The last commit still retains its local files. */

@@ -3,7 +3,6 @@ package io.lynse.streams;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.IdKind;
-import io.lynse.events.model.IngestEntries;
 import io.lynse.files.Shortage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
@@ -125,7 +124,8 @@ public final class StreamDataset implements Dataset, EventSource {
                         resources.budget,
                         resources.flushes.newGroup(),
                         counters,
-                        new StreamFlusher.Callbacks(merger::request, this::fail));
+                        new StreamFlusher.Callbacks(
+                                merger::requestFor, merger::request, this::fail));
         commits =
                 new StreamCommits(
                         directory, table, flusher, availability, this::fail, commit, flushed);
@@ -292,7 +292,7 @@ public final class StreamDataset implements Dataset, EventSource {
             if (block.deleted().isEmpty() && merger.isDone(block)) {
                 uploads.add(new BlockUpload(directory, block, table.usesBlockSummaries()));
             } else {
-                merger.request(); // no flush follows in a sealed block
+                merger.requestFor(block); // no flush follows in a sealed block
             }
         }
         uploads.sort(Comparator.comparingLong(BlockUpload::firstSequence));
@@ -376,17 +376,9 @@ public final class StreamDataset implements Dataset, EventSource {
         availability.requireWritable();
         String overLimit =
                 table.firstStreamOverLimit(
-                        append.batches().stream().map(NamedBatch::stream).toList());
-        if (overLimit != null) {
-            return new ApplyResult.Rejected(
-                    LynseError.invalid(
-                            IngestEntries.STREAM_LIMIT_FIELD,
-                            "cannot create the stream "
-                                    + overLimit
-                                    + ": a shard group has at most "
-                                    + StreamTable.STREAMS_MAX
-                                    + " streams; write to an existing stream"));
-        }
+                        append.batches().stream().map(NamedBatch::stream).toList(),
+                        append.limit().streamsMax());
+        if (overLimit != null) return new ApplyResult.Rejected(append.limit().refusal(overLimit));
         var previous = new Lsn(lsn.value() - 1);
         if (collection == null) collection = new StoredCollection(ID, previous);
         if (!flusher.awaitCapacity()) availability.suspendAfter(previous);

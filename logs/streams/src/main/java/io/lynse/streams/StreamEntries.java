@@ -9,6 +9,7 @@ import io.lynse.error.LynseException;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventId;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.Names;
 import io.lynse.storage.entry.DecodedEntry;
@@ -57,6 +58,7 @@ public final class StreamEntries {
                         || type == EntryType.REPLACE_REMOTE_BLOCK_VALUE
                         || type == EntryType.APPEND_EVENTS_WITH_IDS_VALUE
                         || type == EntryType.APPEND_DISTINCT_EVENTS_VALUE
+                        || type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE
                         || type == EntryType.EXPIRE_BLOCKS_VALUE
                         || type == EntryType.DROP_STREAM_VALUE
                         || type == EntryType.APPLY_RETENTION_VALUE
@@ -83,7 +85,8 @@ public final class StreamEntries {
             return switch (type) {
                 case EntryType.APPEND_EVENTS_VALUE,
                         EntryType.APPEND_EVENTS_WITH_IDS_VALUE,
-                        EntryType.APPEND_DISTINCT_EVENTS_VALUE ->
+                        EntryType.APPEND_DISTINCT_EVENTS_VALUE,
+                        EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE ->
                         append(AppendEvents.parseFrom(in), type);
                 case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
                 case EntryType.DROP_STREAM_VALUE -> drop(DropStream.parseFrom(in));
@@ -105,8 +108,12 @@ public final class StreamEntries {
 
     private static DecodedEntry append(AppendEvents message, int type) {
         boolean withIds = type != EntryType.APPEND_EVENTS_VALUE;
-        IdKind idKind =
-                type == EntryType.APPEND_DISTINCT_EVENTS_VALUE ? IdKind.CONTENT : IdKind.GIVEN;
+        boolean withLimit = type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE;
+        boolean contentIds =
+                withLimit
+                        ? message.getContentIds()
+                        : type == EntryType.APPEND_DISTINCT_EVENTS_VALUE;
+        require(!withLimit || message.getStreamsMax() > 0, "streams_max must be positive");
         require(message.getArrivalMillis() >= 0, "arrival_millis is out of range");
         require(message.getBlockBytesMax() > 0, "block_bytes_max must be positive");
         require(message.getStreamsCount() > 0, "the entry has no events");
@@ -124,7 +131,13 @@ public final class StreamEntries {
         }
         return new DecodedEntry(
                 new StreamOperation.Append(
-                        message.getArrivalMillis(), message.getBlockBytesMax(), batches, idKind),
+                        message.getArrivalMillis(),
+                        message.getBlockBytesMax(),
+                        batches,
+                        contentIds ? IdKind.CONTENT : IdKind.GIVEN,
+                        withLimit
+                                ? new StreamLimit(message.getStreamsMax())
+                                : StreamLimit.ORIGINAL),
                 WriteId.of(message.getWriteId()),
                 message.getRequestDigest());
     }

@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.logs.BlockExpiry;
@@ -28,7 +29,12 @@ public sealed interface StreamOperation extends Operation {
      * @param blockBytesMax the raw bytes at which a block is sealed
      * @param idKind the kind of the ids, if the batches have any
      */
-    record Append(long arrivalMillis, long blockBytesMax, List<NamedBatch> batches, IdKind idKind)
+    record Append(
+            long arrivalMillis,
+            long blockBytesMax,
+            List<NamedBatch> batches,
+            IdKind idKind,
+            StreamLimit limit)
             implements StreamOperation {
         public Append {
             batches = List.copyOf(batches);

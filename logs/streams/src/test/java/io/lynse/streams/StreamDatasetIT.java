@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.source.EventChunk;
@@ -83,7 +84,7 @@ class StreamDatasetIT {
     void anEntryThatExceedsTheStreamLimitChangesNothing() {
         try (var node = new TestStreams(directory, TestStreams.LARGE)) {
             AppendEvents.Builder many = TestStreams.entry(1, 1000);
-            for (int i = 1; i < StreamTable.STREAMS_MAX; i++)
+            for (int i = 1; i < StreamLimit.ORIGINAL.streamsMax(); i++)
                 many.addStreams(TestStreams.batch("s" + i, List.of("a")));
             node.submit(many.build());
             AppendEvents.Builder twoMore = TestStreams.entry(1, 1000);

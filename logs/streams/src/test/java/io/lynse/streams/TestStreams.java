@@ -151,6 +151,8 @@ final class TestStreams implements AutoCloseable {
     static ParsedEntry parse(MessageLite message) {
         EntryType type =
                 switch (message) {
+                    case AppendEvents append when append.getStreamsMax() > 0 ->
+                            EntryType.APPEND_EVENTS_WITH_LIMIT;
                     case AppendEvents append ->
                             append.getStreamsList().stream()
                                             .allMatch(batch -> batch.getIds().isEmpty())

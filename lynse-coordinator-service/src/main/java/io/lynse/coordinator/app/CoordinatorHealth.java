@@ -4,6 +4,7 @@ import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.CredentialProblems;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.StorageProblems;
+import io.lynse.backend.health.StreamProblems;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.coordinator.app.controller.UnknownShardController;
 import io.lynse.coordinator.app.status.ClusterStatusController;
@@ -21,10 +22,12 @@ import io.lynse.coordinator.reshard.ReshardingOverview;
 import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.files.FileDescriptors;
 import io.lynse.http.health.HealthController;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.maintenance.retention.LogSettingsService;
+import io.lynse.metadata.ShardGroupImage;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -91,6 +94,14 @@ class CoordinatorHealth {
                     report =
                             StorageProblems.addTooManyMappings(
                                     report, health.mappingsByNode(authority.image()));
+                    StreamLimit limit = StreamLimit.atLevel(authority.image().formatLevel());
+                    for (ShardGroupImage group : authority.image().groups().values())
+                        report =
+                                StreamProblems.addTo(
+                                        report,
+                                        group.id().value(),
+                                        health.streamCount(group),
+                                        limit);
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

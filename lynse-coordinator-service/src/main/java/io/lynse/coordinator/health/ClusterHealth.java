@@ -176,6 +176,11 @@ public final class ClusterHealth {
         return largest;
     }
 
+    /** Returns the number of log streams in the last report of a group's primary, or 0. */
+    public int streamCount(ShardGroupImage group) {
+        return streamCounts.getOrDefault(group.primary().uri(), 0);
+    }
+
     /** Returns the node's status, or empty before its first probe. */
     public Optional<NodeStatus> node(String uri) {
         return Optional.ofNullable(nodes.get(uri));

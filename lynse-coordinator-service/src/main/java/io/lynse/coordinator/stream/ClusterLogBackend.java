@@ -18,6 +18,7 @@ import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.Rotation;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
@@ -228,7 +229,10 @@ public final class ClusterLogBackend
                         RequestDigest.ofPart(ingest.digest(), layout),
                         ingest.blockBytesMax(
                                 blockBytesMax, authority.image().logSettings(), ids.size()),
-                        sendsIds);
+                        sendsIds,
+                        gate.allowsImplicitEntries(FormatLevel.TENANTS, partsByGroup.keySet())
+                                ? StreamLimit.RAISED
+                                : StreamLimit.ORIGINAL);
         entries.report().setRotation(rotation);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);

@@ -4,9 +4,11 @@ import io.lynse.alerts.AlertLoop;
 import io.lynse.backend.health.CredentialProblems;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.backend.health.StorageProblems;
+import io.lynse.backend.health.StreamProblems;
 import io.lynse.backend.health.TaskProblems;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.files.FileDescriptors;
 import io.lynse.files.MappingBudget;
 import io.lynse.http.health.HealthController;
@@ -63,6 +65,16 @@ class ShardNodeHealth {
                             StorageProblems.addTooManyMappings(
                                     report,
                                     Map.of("this node", MappingBudget.ofThisProcess().usage()));
+                    int level =
+                            assignment == null
+                                    ? member.membership().finalizedLevel()
+                                    : member.membership().clusterLevel();
+                    report =
+                            StreamProblems.addTo(
+                                    report,
+                                    null,
+                                    member.streams().streamCount(),
+                                    StreamLimit.atLevel(level));
                     if (FileDescriptors.areExhausted())
                         report = StorageProblems.addTooManyOpenFiles(report);
                     return listeners.addProblems(

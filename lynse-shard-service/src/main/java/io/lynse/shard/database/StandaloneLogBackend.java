@@ -7,6 +7,7 @@ import io.lynse.events.model.IdKind;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.maintenance.retention.RetentionLoop;
 import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
@@ -96,7 +97,8 @@ public final class StandaloneLogBackend
                         ingest,
                         ingest.digest(),
                         ingest.blockBytesMax(blockBytesMax, shard.streams().logSettings(), 1),
-                        allowsIds(ingest));
+                        allowsIds(ingest),
+                        StreamLimit.atLevel(membership.finalizedLevel()));
         try {
             request.appendInOrder(
                     ingest.parts(), (type, entry) -> append(type, entry, memory, deadline));

@@ -7,6 +7,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.StreamLimit;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.IngestProtocol;
 import io.lynse.ingest.ListenerBatch;
@@ -79,7 +80,7 @@ public final class ListenerBackend implements LogBackend {
                         .mapToLong(stream -> stream.batch().remaining())
                         .sum();
         batchBytesMax = Math.max(batchBytesMax, bytes);
-        var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, false);
+        var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, false, StreamLimit.RAISED);
         for (IngestPart part : ingest.parts()) {
             String writeId = ingest.key() + "/" + part.shard() + "/" + part.number();
             if (!unacknowledged.remove(writeId))

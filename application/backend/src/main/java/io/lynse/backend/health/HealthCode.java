@@ -36,6 +36,14 @@ public enum HealthCode {
     /// [Raise the limit](#too-many-memory-mappings), or drop collections or indexes.
     TOO_MANY_MAPPINGS,
 
+    /// A shard group has at least 80% of its [limit of
+    /// streams](../reference/limits.md#stream-storage). Before the finalization of an upgrade, this
+    /// affects the status only at the limit.
+    ///
+    /// Drop unused streams, or use labels instead of separate streams. The
+    /// [finalization](upgrade.md#finalize) raises the limit from 1,000 to 10,000.
+    TOO_MANY_STREAMS,
+
     /// A node has corrupt data.
     ///
     /// Check the disk. A replica is rebuilt automatically from an intact member. See

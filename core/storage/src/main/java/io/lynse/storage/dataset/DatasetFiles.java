@@ -80,7 +80,10 @@ public interface DatasetFiles {
      */
     default void prepareWrite(CollectionId id) {}
 
-    /** Returns the bytes that a commit rewrites, however little has changed. Does not block. */
+    /**
+     * Returns the cost of a commit that does not depend on the size of the changes, in bytes. Does
+     * not block.
+     */
     default long fixedCommitBytes() {
         return 0;
     }

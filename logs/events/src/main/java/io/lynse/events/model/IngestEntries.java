@@ -42,6 +42,7 @@ public final class IngestEntries {
     private final Ingest ingest;
     private final long blockBytesMax;
     private final boolean sendsIds;
+    private final StreamLimit limit;
     private final long digest;
     private final IngestReport report;
 
@@ -51,11 +52,18 @@ public final class IngestEntries {
      * @param requestDigest identifies the content of a request that has a key of the client
      * @param blockBytesMax the raw bytes at which a stream's block is sealed
      * @param sendsIds whether the groups support ids; if not, the events are stored without them
+     * @param limit {@link StreamLimit#ORIGINAL}, unless the groups support entries with a limit
      */
-    public IngestEntries(Ingest ingest, long requestDigest, long blockBytesMax, boolean sendsIds) {
+    public IngestEntries(
+            Ingest ingest,
+            long requestDigest,
+            long blockBytesMax,
+            boolean sendsIds,
+            StreamLimit limit) {
         this.ingest = ingest;
         this.blockBytesMax = blockBytesMax;
         this.sendsIds = sendsIds;
+        this.limit = limit;
         digest = ingest.hasClientKey() ? digest(requestDigest, ingest.parts()) : 0;
         report = new IngestReport(ingest);
     }
@@ -106,10 +114,7 @@ public final class IngestEntries {
         boolean withIds = sendsIds && part.hasIds();
         SkippedEvents skipped;
         try {
-            skipped =
-                    log.append(
-                            withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS,
-                            entry(part, from, to, withIds));
+            skipped = log.append(entryType(part, withIds), entry(part, from, to, withIds));
         } catch (LynseException failed) {
             if (!(failed.error()
                             instanceof LynseError.InvalidArgument(String field, String reason, _)
@@ -131,6 +136,15 @@ public final class IngestEntries {
         }
     }
 
+    private boolean carriesLimit() {
+        return !limit.equals(StreamLimit.ORIGINAL);
+    }
+
+    private EntryType entryType(IngestPart part, boolean withIds) {
+        if (carriesLimit()) return EntryType.APPEND_EVENTS_WITH_LIMIT;
+        return withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS;
+    }
+
     private BulkMessage entry(IngestPart part, int from, int to, boolean withIds) {
         String name = "part " + part.number() + " of shard " + part.shard();
         if (to - from < part.streams().size()) name += ", streams " + from + " to " + to;
@@ -140,6 +154,10 @@ public final class IngestEntries {
                         .setRequestDigest(digest)
                         .setArrivalMillis(ingest.arrivalMillis())
                         .setBlockBytesMax(blockBytesMax);
+        if (carriesLimit()) {
+            entry.setStreamsMax(limit.streamsMax())
+                    .setContentIds(withIds && part.idKind() == IdKind.CONTENT);
+        }
         for (IngestPart.StreamEvents events : part.streams().subList(from, to)) {
             entry.addStreams(
                     StreamBatch.newBuilder()

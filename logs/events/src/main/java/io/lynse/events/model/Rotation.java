@@ -21,8 +21,10 @@ public final class Rotation {
     static final int BYTES_MIN = 64 << 10;
 
     /**
-     * Events stay in the groups of their hosts while any group has this many streams. It is half of
-     * a group's limit, because one rotation can add all streams of a group to another one.
+     * Events stay in the groups of their hosts while any group has this many streams. A spread
+     * stream costs a memtable and segments in every group, and counts toward each group's {@link
+     * StreamLimit}. The value must not change, because it decides which group recognizes a repeated
+     * Loki entry.
      */
     public static final int CROWDED_STREAMS = 500;
 

@@ -45,7 +45,8 @@ class IngestEntriesTest {
     }
 
     private static IngestEntries request(List<IngestPart> parts, IdempotencyKey key) {
-        return new IngestEntries(new Ingest(parts, 1, key, 42, false), 42, 1 << 20, true);
+        return new IngestEntries(
+                new Ingest(parts, 1, key, 42, false), 42, 1 << 20, true, StreamLimit.ORIGINAL);
     }
 
     private static AppendEvents decode(BulkMessage entry) {
@@ -88,7 +89,14 @@ class IngestEntriesTest {
 
     @Test
     void aGeneratedKeyIsNotClaimed() {
-        assertThat(new IngestEntries(new Ingest(PARTS, 1, KEY, 0, false), 42, 1, true).claim())
+        assertThat(
+                        new IngestEntries(
+                                        new Ingest(PARTS, 1, KEY, 0, false),
+                                        42,
+                                        1,
+                                        true,
+                                        StreamLimit.ORIGINAL)
+                                .claim())
                 .isEmpty();
     }
 
@@ -168,7 +176,9 @@ class IngestEntriesTest {
     @ValueSource(booleans = {true, false})
     void idsAreSentOnlyToGroupsThatSupportThem(boolean supported) {
         var parts = List.of(new IngestPart(0, 0, List.of(events("a", 2, true))));
-        var request = new IngestEntries(new Ingest(parts, 1, KEY, 0, false), 0, 1, supported);
+        var request =
+                new IngestEntries(
+                        new Ingest(parts, 1, KEY, 0, false), 0, 1, supported, StreamLimit.ORIGINAL);
         var sent = new ArrayList<Object>();
 
         request.appendInOrder(

@@ -90,7 +90,7 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
      * reads that number.
      */
     byte[] run(EventView view, ScanThreads threads) {
-        scan(view, plan::readsStream, selection, threads);
+        scan(view, plan.streams(), selection, threads);
         return threads.call(
                 budget, () -> response(Math.min(range.lastSequence(), view.lastSequence())));
     }

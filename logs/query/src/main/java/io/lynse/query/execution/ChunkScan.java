@@ -8,6 +8,7 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.Pending;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.query.transform.EventSelection;
 import io.lynse.query.transform.LabelPruning;
@@ -21,7 +22,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -83,7 +83,7 @@ final class ChunkScan<W> {
 
     ChunkScan(
             EventView view,
-            Predicate<String> streams,
+            StreamFilter streams,
             EventRange range,
             EventSelection selection,
             ScanVisitor<W> visitor) {
@@ -98,16 +98,15 @@ final class ChunkScan<W> {
                         (left, right) -> visitor.compare(left.node.extent(), right.node.extent()));
         waiting = new PriorityQueue<>((left, right) -> visitor.compare(left.extent, right.extent));
         if (range.minTimeNanos() > range.maxTimeNanos()) return;
-        for (StreamSummary stream : view.streams()) {
-            if (streams.test(stream.name()))
-                add(
-                        stream.name(),
-                        view.chunkTrees(
-                                stream.name(),
-                                range.minTimeNanos(),
-                                range.maxTimeNanos(),
-                                range.afterSequence()),
-                        null);
+        for (StreamSummary stream : streams.select(view)) {
+            add(
+                    stream.name(),
+                    view.chunkTrees(
+                            stream.name(),
+                            range.minTimeNanos(),
+                            range.maxTimeNanos(),
+                            range.afterSequence()),
+                    null);
         }
     }
 

@@ -11,6 +11,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
 
@@ -119,9 +120,9 @@ final class DeletionScan {
         Cursor start = request.cursor();
         long last = Math.min(start.lastSequence, view.lastSequence());
         var unmoved = new Cursor(start.stream, start.afterSequence, last);
-        for (StreamSummary summary : view.streams()) {
+        for (StreamSummary summary : plan.streams().select(view)) {
             String stream = summary.name();
-            if (stream.compareTo(start.stream) < 0 || !plan.readsStream(stream)) continue;
+            if (stream.compareTo(start.stream) < 0) continue;
             var range =
                     new EventRange(
                             request.scope().minTimeNanos(),
@@ -145,7 +146,7 @@ final class DeletionScan {
     /** Returns the sequence number up to which the stream was read. */
     private long scan(String stream, EventRange range) {
         var visitor = new StreamVisitor(range);
-        new ChunkScan<>(view, stream::equals, range, plan.selection(), visitor)
+        new ChunkScan<>(view, StreamFilter.of(stream), range, plan.selection(), visitor)
                 .run(threads, budget);
         long end = isFull() ? visitor.startedSequence : range.lastSequence();
         visitor.countPruned(end);

@@ -85,9 +85,8 @@ final class FieldProbe {
     private static ArrayDeque<StreamCursor> streams(ShardRequest.Scope scope, EventView view) {
         var cursors = new ArrayList<StreamCursor>();
         QueryPlan plan = scope.plan();
-        for (StreamSummary stream : view.streams()) {
-            if (scope.minTimeNanos() > scope.maxTimeNanos() || !plan.readsStream(stream.name()))
-                continue;
+        for (StreamSummary stream : plan.streams().select(view)) {
+            if (scope.minTimeNanos() > scope.maxTimeNanos()) continue;
             var cursor = new StreamCursor();
             if (cursor.nodes.addAll(
                     view.chunkTrees(stream.name(), scope.minTimeNanos(), scope.maxTimeNanos(), 0)))

@@ -8,6 +8,7 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.FieldSummary;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.transform.EventSelection;
 
 import java.util.List;
@@ -25,7 +26,7 @@ final class FieldScan extends IncrementalScan<FieldCounts> {
     }
 
     byte[] run(EventView view, ScanThreads threads) {
-        scan(view, _ -> true, new EventSelection(List.of()), threads);
+        scan(view, StreamFilter.ALL, new EventSelection(List.of()), threads);
         return result.write(ShardResponse.success()).take();
     }
 

@@ -5,6 +5,7 @@ import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventView;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -213,10 +213,7 @@ abstract class IncrementalScan<T> implements ScanVisitor<Object> {
 
     /** Runs the scan. */
     final void scan(
-            EventView view,
-            Predicate<String> streams,
-            EventSelection selection,
-            ScanThreads threads) {
+            EventView view, StreamFilter streams, EventSelection selection, ScanThreads threads) {
         new ChunkScan<>(view, streams, total.covered, selection, this).run(threads, budget);
         if (!parts.isEmpty())
             throw new IllegalStateException(

@@ -12,6 +12,7 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.transform.EventSelection;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -83,7 +83,7 @@ final class PageScan implements ScanVisitor<PageScan> {
     }
 
     /** Returns the encoded page. */
-    byte[] run(EventView view, Predicate<String> streams, ScanThreads threads) {
+    byte[] run(EventView view, StreamFilter streams, ScanThreads threads) {
         new ChunkScan<>(view, streams, range, selection, this).run(threads, budget);
         PageRows page = threads.call(budget, this::startPage);
         List<byte[]> rows = page.read(threads);

@@ -8,6 +8,7 @@ import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.DeleteEvents;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A view in which only some streams exist. */
 record ScopedEventView(EventView all, NamePatterns visible) implements EventView {
@@ -31,7 +33,16 @@ record ScopedEventView(EventView all, NamePatterns visible) implements EventView
 
     @Override
     public List<StreamSummary> streams() {
-        return all.streams().stream().filter(stream -> visible.matches(stream.name())).toList();
+        Stream<String> prefixes =
+                visible.patterns().stream().map(each -> each.text().split("\\*", -1)[0]);
+        return StreamFilter.ofPatterns(prefixes, visible::matches).select(all);
+    }
+
+    @Override
+    public List<StreamSummary> streams(String prefix) {
+        return prefix.isEmpty()
+                ? streams()
+                : new StreamFilter(prefix, visible::matches).select(all);
     }
 
     @Override

@@ -316,7 +316,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     }
 
     private byte[] run(PageScan scan, EventView view, QueryPlan plan) {
-        byte[] response = scan.run(view, plan::readsStream, threads);
+        byte[] response = scan.run(view, plan.streams(), threads);
         scannedEvents.add(scan.scanned());
         return response;
     }

@@ -35,6 +35,11 @@ public final class WildcardPattern {
                         .toList());
     }
 
+    /** Returns the text before the first wildcard. */
+    public String prefix() {
+        return parts.getFirst();
+    }
+
     public int wildcards() {
         return parts.size() - 1;
     }

@@ -6,6 +6,7 @@ import io.lynse.query.command.Head;
 import io.lynse.query.command.Pipeline;
 import io.lynse.query.command.Tail;
 import io.lynse.query.expression.WildcardPattern;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.stage.AggregateStage;
 import io.lynse.query.stage.RowStage;
 import io.lynse.query.stage.Stage;
@@ -35,6 +36,12 @@ public record QueryPlan(
 
     public boolean readsStream(String name) {
         return sources.stream().anyMatch(source -> source.matches(name));
+    }
+
+    /** Returns the filter for the streams that the query reads. */
+    public StreamFilter streams() {
+        return StreamFilter.ofPatterns(
+                sources.stream().map(WildcardPattern::prefix), this::readsStream);
     }
 
     /** Returns the inclusive start of the time range in the text, or Long.MIN_VALUE. */

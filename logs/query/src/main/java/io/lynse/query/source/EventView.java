@@ -26,6 +26,11 @@ public interface EventView extends AutoCloseable {
     /** Returns all streams, sorted by name. A stream is dropped when its last block expires. */
     List<StreamSummary> streams();
 
+    /** Like {@link #streams()}, but only with the names that start with the prefix. */
+    default List<StreamSummary> streams(String prefix) {
+        return streams().stream().filter(each -> each.name().startsWith(prefix)).toList();
+    }
+
     /**
      * Like {@link #streams}, but only with the blocks whose newest event arrived before the given
      * time. The default suits a source with one block per stream.

@@ -13,6 +13,7 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.Pending;
 import io.lynse.query.source.RemoteChunks;
+import io.lynse.query.source.StreamFilter;
 import io.lynse.query.source.StreamSummary;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,7 +204,7 @@ class ChunkScanTest {
         var scan =
                 new ChunkScan<>(
                         view,
-                        _ -> true,
+                        StreamFilter.ALL,
                         EventRange.ALL,
                         QueryPlanner.plan("word").selection(),
                         new FirstChunks(limit));

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
  * The totals of some blocks. A search of a {@link BlockTree} skips subtrees by their totals.
  *
  * @param bufferedBytes the heap size of the memtables
+ * @param memtableBytesMax the heap size of the largest memtable
+ * @param sealedMemtables the memtables of sealed blocks
  * @param pendingBlocks the sealed blocks that are not in the object store
  * @param deletions the records of deleted events that wait for a rewrite
  * @param oldestArrivalMillis the lowest {@link EventBlock#lastArrivalMillis}
@@ -23,6 +25,9 @@ public record BlockTotals(
         Extent extent,
         long bufferedEvents,
         long bufferedBytes,
+        long memtableBytesMax,
+        int memtables,
+        int sealedMemtables,
         long rawBytes,
         long storedBytes,
         int segments,
@@ -36,6 +41,9 @@ public record BlockTotals(
     static final BlockTotals NONE =
             new BlockTotals(
                     Extent.EMPTY,
+                    0,
+                    0,
+                    0,
                     0,
                     0,
                     0,
@@ -63,10 +71,14 @@ public record BlockTotals(
             previousBytes = file.rawBytes();
         }
         long arrivalNanos = TimeUnit.MILLISECONDS.toNanos(block.lastArrivalMillis());
+        int memtables = block.buffer().isEmpty() ? 0 : 1;
         return new BlockTotals(
                 extent,
                 block.bufferedEvents(),
                 block.buffer().heapBytes(),
+                block.buffer().heapBytes(),
+                memtables,
+                block.sealed() ? memtables : 0,
                 block.rawBytes(),
                 storedBytes,
                 segments,
@@ -84,6 +96,9 @@ public record BlockTotals(
                 extent.plus(other.extent),
                 bufferedEvents + other.bufferedEvents,
                 bufferedBytes + other.bufferedBytes,
+                Math.max(memtableBytesMax, other.memtableBytesMax),
+                memtables + other.memtables,
+                sealedMemtables + other.sealedMemtables,
                 rawBytes + other.rawBytes,
                 storedBytes + other.storedBytes,
                 segments + other.segments,

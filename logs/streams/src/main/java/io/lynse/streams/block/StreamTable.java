@@ -28,11 +28,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
@@ -43,11 +40,10 @@ import java.util.stream.Collectors;
  * The applied state of all streams of a replica. The apply thread appends and expires events, and
  * makes blocks remote. Flushes and merges change only where the events are stored. Thread-safe.
  *
- * <p>Each stream is an immutable {@link BlockTree}, so a view copies only the map, and a search for
+ * <p>The streams are an immutable {@link StreamTree}, so a view copies nothing, and a search for
  * blocks runs outside the lock.
  */
 public final class StreamTable implements AutoCloseable {
-    public static final int STREAMS_MAX = 1000;
     public static final long BLOCK_AGE_MILLIS_MAX = Duration.ofHours(24).toMillis();
 
     /** The source of {@link EventView#version}, which must be unique in the process. */
@@ -55,12 +51,12 @@ public final class StreamTable implements AutoCloseable {
 
     private final StreamDirectory directory;
     private final SegmentCache cache;
-    private final NavigableMap<String, BlockTree> streams = new ConcurrentSkipListMap<>();
     private final ViewPins pins = new ViewPins();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private final IdWindow ids;
     private final IdWindow contentIds;
+    private volatile StreamTree streams = StreamTree.EMPTY;
     private Lsn changed;
     private Lsn erasure;
     private long lastSequence;
@@ -68,7 +64,6 @@ public final class StreamTable implements AutoCloseable {
     private long revision;
     // No open block is older. This avoids a scan of all streams for each entry.
     private long oldestOpenArrivalMillis;
-    private volatile long bufferedBytes;
     private boolean closed;
     private volatile boolean logLayout;
     private volatile boolean blockSummaries;
@@ -95,7 +90,7 @@ public final class StreamTable implements AutoCloseable {
         blockSummaries = manifest.blockSummaries();
         lastSequence = manifest.lastSequence();
         for (StreamManifest.ListedStream stream : manifest.streams()) {
-            streams.put(stream.name(), BlockTree.EMPTY);
+            streams = streams.with(stream.name(), BlockTree.EMPTY);
             for (StreamManifest.ListedBlock block : stream.blocks())
                 put(EventBlock.open(stream.name(), block, directory, cache));
         }
@@ -136,20 +131,19 @@ public final class StreamTable implements AutoCloseable {
 
     /** Returns {@link BlockTotals#newestRemoteEventNanos} of all streams. Takes no lock. */
     public OptionalLong newestRemoteEventNanos() {
-        return streams.values().stream()
-                .map(BlockTree::totals)
-                .filter(BlockTotals::hasRemoteBlocks)
-                .mapToLong(BlockTotals::newestRemoteEventNanos)
-                .max();
+        BlockTotals totals = totals();
+        return totals.hasRemoteBlocks()
+                ? OptionalLong.of(totals.newestRemoteEventNanos())
+                : OptionalLong.empty();
     }
 
-    /** Returns the first name that would exceed {@link #STREAMS_MAX}, or null if all fit. */
-    public synchronized @Nullable String firstStreamOverLimit(List<String> names) {
+    /** Returns the first name that would exceed the limit, or null if all fit. */
+    public synchronized @Nullable String firstStreamOverLimit(List<String> names, int streamsMax) {
         var added = new HashSet<String>();
         for (String name : names) {
-            if (!streams.containsKey(name)
+            if (!streams.contains(name)
                     && added.add(name)
-                    && streams.size() + added.size() > STREAMS_MAX) return name;
+                    && streams.size() + added.size() > streamsMax) return name;
         }
         return null;
     }
@@ -190,7 +184,6 @@ public final class StreamTable implements AutoCloseable {
             put(after);
             appended.add(after);
             lastSequence += batch.count();
-            addBufferedBytes(after.buffer().heapBytes() - before.buffer().heapBytes());
         }
         oldestOpenArrivalMillis = Math.min(oldestOpenArrivalMillis, arrivalMillis);
         onEventsChanged(lsn);
@@ -247,7 +240,6 @@ public final class StreamTable implements AutoCloseable {
             EventBlock remote = local.withRemote(objects, summary, directory, cache);
             remote.keepIndexes(local.segments(), directory);
             put(remote);
-            addBufferedBytes(-local.buffer().heapBytes());
             onEventsChanged(lsn);
         }
         pins.release(local.segments());
@@ -301,11 +293,12 @@ public final class StreamTable implements AutoCloseable {
     /** Returns whether a stream was removed. */
     private boolean removeEmptyStreams(Lsn lsn) {
         expiredAhead.values().removeIf(ahead -> ahead.compareTo(lsn) <= 0);
-        return streams.entrySet()
-                .removeIf(
-                        stream ->
-                                stream.getValue().isEmpty()
-                                        && !expiredAhead.containsKey(stream.getKey()));
+        int before = streams.size();
+        for (Map.Entry<String, BlockTree> stream : streams.all()) {
+            if (stream.getValue().isEmpty() && !expiredAhead.containsKey(stream.getKey()))
+                streams = streams.without(stream.getKey());
+        }
+        return streams.size() < before;
     }
 
     /**
@@ -334,8 +327,7 @@ public final class StreamTable implements AutoCloseable {
             BlockTree tree = tree(block.stream());
             EventBlock current = tree.find(block.firstSequence());
             if (current == null) continue;
-            streams.put(block.stream(), tree.without(block.firstSequence()));
-            addBufferedBytes(-current.buffer().heapBytes());
+            streams = streams.with(block.stream(), tree.without(block.firstSequence()));
             removed.add(current);
         }
         return removed;
@@ -358,9 +350,7 @@ public final class StreamTable implements AutoCloseable {
         EventBlock current = currentIfLocal(block);
         if (current == null) return;
         segment.retain();
-        EventBlock flushed = current.withFlushed(segment);
-        put(flushed);
-        addBufferedBytes(flushed.buffer().heapBytes() - current.buffer().heapBytes());
+        put(current.withFlushed(segment));
     }
 
     /**
@@ -416,7 +406,8 @@ public final class StreamTable implements AutoCloseable {
             if (count == 0) return 0;
             reduced.forEach(this::put);
             removeBlocks(emptied);
-            if (tree(stream).isEmpty() && !expiredAhead.containsKey(stream)) streams.remove(stream);
+            if (tree(stream).isEmpty() && !expiredAhead.containsKey(stream))
+                streams = streams.without(stream);
         }
         release(emptied);
         return count;
@@ -475,20 +466,16 @@ public final class StreamTable implements AutoCloseable {
     }
 
     private BlockTree tree(String stream) {
-        return streams.getOrDefault(stream, BlockTree.EMPTY);
+        return streams.blocksOf(stream);
     }
 
     private void put(EventBlock block) {
-        streams.put(block.stream(), tree(block.stream()).with(block));
-    }
-
-    private synchronized void addBufferedBytes(long bytes) {
-        bufferedBytes += bytes;
+        streams = streams.with(block.stream(), tree(block.stream()).with(block));
     }
 
     /** Returns the heap size of all memtables. Does not block. */
     public long bufferedBytes() {
-        return bufferedBytes;
+        return totals().bufferedBytes();
     }
 
     public synchronized long lastSequence() {
@@ -516,15 +503,30 @@ public final class StreamTable implements AutoCloseable {
 
     /** Returns the matching blocks, without visiting the others. See {@link BlockTree#select}. */
     public List<EventBlock> blocks(Predicate<BlockTotals> matches) {
-        return trees().stream().flatMap(tree -> tree.select(matches).stream()).toList();
+        return betweenEntries().select(matches);
     }
 
+    /** Returns the totals of all blocks, possibly with a part of an entry. Takes no lock. */
     public BlockTotals totals() {
-        return trees().stream().map(BlockTree::totals).reduce(BlockTotals.NONE, BlockTotals::plus);
+        return streams.totals();
     }
 
-    private synchronized List<BlockTree> trees() {
-        return List.copyOf(streams.values());
+    /** Returns the block with the largest memtable, or null if all blocks are flushed. */
+    public @Nullable EventBlock largestMemtable() {
+        StreamTree current = betweenEntries();
+        long bytesMax = current.totals().memtableBytesMax();
+        return bytesMax == 0
+                ? null
+                : current.selectFirst(totals -> totals.memtableBytesMax() == bytesMax);
+    }
+
+    /** Returns a sealed block that is not flushed, or null if there is none. */
+    public @Nullable EventBlock anySealedMemtable() {
+        return betweenEntries().selectFirst(totals -> totals.sealedMemtables() > 0);
+    }
+
+    private synchronized StreamTree betweenEntries() {
+        return streams;
     }
 
     /**
@@ -537,7 +539,7 @@ public final class StreamTable implements AutoCloseable {
             throw StreamView.unavailable("the node is stopping, or its data is being replaced");
         }
         return new StreamView(
-                new TreeMap<>(streams),
+                streams,
                 pins.pin(lastSequence),
                 ids.records(),
                 contentIds.records(),
@@ -574,8 +576,7 @@ public final class StreamTable implements AutoCloseable {
         // The cache outlives this table, and would keep segments whose events are deleted later.
         blocks().forEach(EventBlock::onExpired);
         blocks().forEach(block -> pins.release(block.segments()));
-        streams.clear();
-        bufferedBytes = 0;
+        streams = StreamTree.EMPTY;
         notifyAll();
     }
 }

@@ -44,7 +44,7 @@ public final class StreamView implements EventView {
     private static final int DELETED_RUNS_MAX = 1 << 19;
     private static final int DELETED_RECORDS_MAX = 1000;
 
-    private final SortedMap<String, BlockTree> trees;
+    private final StreamTree trees;
     private final ByteBuffer eventIds;
     private final ByteBuffer contentIds;
     private final Lsn changedLsn;
@@ -55,7 +55,7 @@ public final class StreamView implements EventView {
     private final Runnable unpin;
 
     StreamView(
-            SortedMap<String, BlockTree> trees,
+            StreamTree trees,
             Runnable unpin,
             ByteBuffer eventIds,
             ByteBuffer contentIds,
@@ -82,7 +82,7 @@ public final class StreamView implements EventView {
     /** Lists all blocks of each stream, oldest first. */
     public SortedMap<String, List<EventBlock>> blocksByStream() {
         var blocks = new TreeMap<String, List<EventBlock>>();
-        trees.forEach((stream, tree) -> blocks.put(stream, tree.select(_ -> true)));
+        trees.all().forEach(each -> blocks.put(each.getKey(), each.getValue().select(_ -> true)));
         return blocks;
     }
 
@@ -123,7 +123,12 @@ public final class StreamView implements EventView {
 
     @Override
     public List<StreamSummary> streams() {
-        return trees.entrySet().stream()
+        return streams("");
+    }
+
+    @Override
+    public List<StreamSummary> streams(String prefix) {
+        return trees.withPrefix(prefix).stream()
                 .map(each -> each.getValue().totals().summarize(each.getKey()))
                 .toList();
     }
@@ -131,7 +136,7 @@ public final class StreamView implements EventView {
     @Override
     public List<StreamSummary> expiring(long arrivedBeforeMillis) {
         Predicate<BlockTotals> isOld = totals -> totals.oldestArrivalMillis() < arrivedBeforeMillis;
-        return trees.entrySet().stream()
+        return trees.all().stream()
                 .map(each -> summarize(each.getKey(), each.getValue().select(isOld)))
                 .filter(summary -> summary.blocks() > 0)
                 .toList();
@@ -172,7 +177,7 @@ public final class StreamView implements EventView {
     public List<ChunkTree> chunkTrees(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
         return new ChunkSelection(minTimeNanos, maxTimeNanos, afterSequence)
-                .nodes(trees.getOrDefault(stream, BlockTree.EMPTY));
+                .nodes(trees.blocksOf(stream));
     }
 
     @Override
@@ -193,7 +198,7 @@ public final class StreamView implements EventView {
     }
 
     private Stream<EventBlock> allBlocks() {
-        return trees.values().stream().flatMap(tree -> tree.select(_ -> true).stream());
+        return trees.select(_ -> true).stream();
     }
 
     private Stream<LostBlock> describeLost(Predicate<RemoteSegment> isLost) {
@@ -219,9 +224,15 @@ public final class StreamView implements EventView {
 
     @Override
     public EventView without(Set<Long> blocks) {
-        var rest = new TreeMap<>(trees);
-        for (long block : blocks) rest.replaceAll((_, tree) -> tree.without(block));
-        rest.values().removeIf(BlockTree::isEmpty);
+        StreamTree rest = trees;
+        for (EventBlock block : trees.select(_ -> true)) {
+            if (!blocks.contains(block.firstSequence())) continue;
+            BlockTree others = rest.blocksOf(block.stream()).without(block.firstSequence());
+            rest =
+                    others.isEmpty()
+                            ? rest.without(block.stream())
+                            : rest.with(block.stream(), others);
+        }
         return new StreamView(
                 rest,
                 () -> {},
@@ -238,11 +249,9 @@ public final class StreamView implements EventView {
     public boolean acceptsDeletion() {
         long runs = 0;
         long records = 0;
-        for (BlockTree tree : trees.values()) {
-            for (EventBlock block : tree.select(BlockTotals::hasDeletions)) {
-                records += block.deleted().size();
-                for (DeletedEvents each : block.deleted()) runs += each.sequences().runs();
-            }
+        for (EventBlock block : trees.select(BlockTotals::hasDeletions)) {
+            records += block.deleted().size();
+            for (DeletedEvents each : block.deleted()) runs += each.sequences().runs();
         }
         return runs < DELETED_RUNS_MAX && records < DELETED_RECORDS_MAX;
     }
@@ -250,7 +259,7 @@ public final class StreamView implements EventView {
     @Override
     public DeleteEvents describeDeletion(String stream, List<ChunkMatches> matches) {
         var byBlock = new TreeMap<Long, DeletionTotals>();
-        BlockTree tree = trees.getOrDefault(stream, BlockTree.EMPTY);
+        BlockTree tree = trees.blocksOf(stream);
         for (ChunkMatches match : matches) {
             EventBlock block = Objects.requireNonNull(tree.floor(match.chunk().firstSequence()));
             DeletionTotals totals =

@@ -3,7 +3,6 @@ package io.lynse.streams.flush;
 import io.lynse.files.Shortage;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.streams.block.BlockTotals;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,10 +50,12 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /**
      * The reactions to a flush.
      *
-     * @param onFlushed runs after a segment is added
+     * @param onFlushed receives a block after a segment is added
+     * @param onAllFlushed runs after the flushes of a commit
      * @param onFailure receives failures other than a shortage
      */
-    public record Callbacks(Runnable onFlushed, Consumer<Throwable> onFailure) {}
+    public record Callbacks(
+            Consumer<EventBlock> onFlushed, Runnable onAllFlushed, Consumer<Throwable> onFailure) {}
 
     private final StreamTable table;
     private final SegmentOutput output;
@@ -151,12 +151,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** One memtable can fill while another is flushed. More would only enlarge the heap. */
     @Override
     public boolean hasBacklog() {
-        return bufferedBytes() / BACKLOG_FACTOR >= thresholdBytes
-                && table.blocks(BlockTotals::hasMemtables).stream()
-                        .anyMatch(
-                                block ->
-                                        block.buffer().heapBytes() / BACKLOG_FACTOR
-                                                >= thresholdBytes);
+        return table.totals().memtableBytesMax() / BACKLOG_FACTOR >= thresholdBytes;
     }
 
     @Override
@@ -202,10 +197,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     private @Nullable EventBlock nextBlock() {
         boolean any = inShortage ? budget.isUnderPressure() : equals(budget.nextToFlush());
-        return table.blocks(BlockTotals::hasMemtables).stream()
-                .filter(block -> any ? !block.buffer().isEmpty() : isDue(block))
-                .max(Comparator.comparingLong(block -> block.buffer().heapBytes()))
-                .orElse(null);
+        EventBlock largest = table.largestMemtable();
+        return largest == null || any || isDue(largest) ? largest : table.anySealedMemtable();
     }
 
     /** Returns the new segment, which the caller must release. */
@@ -221,7 +214,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         counters.flushes().increment();
         counters.flushedBytes().add(segment.description().bytes());
         budget.onReleased();
-        callbacks.onFlushed.run();
+        callbacks.onFlushed.accept(block);
         return segment;
     }
 
@@ -252,6 +245,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
                 }
                 streams.add(new StreamManifest.ListedStream(stream.getKey(), blocks));
             }
+            if (!written.isEmpty()) callbacks.onAllFlushed.run();
             writer.write(view, streams);
             inShortage = false;
             return true;

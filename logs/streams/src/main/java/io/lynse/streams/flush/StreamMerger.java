@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -34,6 +38,9 @@ public final class StreamMerger implements AutoCloseable {
     private final StreamCounters counters;
     // Positive while a task is queued or running. Two tasks would merge the same segments.
     private final AtomicLong requests = new AtomicLong();
+    // The streams of the blocks that may have a due merge, by the blocks' first sequence numbers.
+    private final NavigableMap<Long, String> candidates = new ConcurrentSkipListMap<>();
+    private final AtomicBoolean searchRequested = new AtomicBoolean();
     // Log replay may expire segments whose files are already deleted, so merges wait for it.
     private volatile BooleanSupplier paused = () -> true;
     private volatile Runnable onRewritten = () -> {};
@@ -65,8 +72,23 @@ public final class StreamMerger implements AutoCloseable {
         request();
     }
 
-    /** Looks for due merges in the background. */
+    /** Looks for due merges in all blocks, in the background. */
     public void request() {
+        searchRequested.set(true);
+        schedule();
+    }
+
+    /** Looks for due merges in one block, in the background. */
+    public void requestFor(EventBlock block) {
+        addCandidate(block);
+        schedule();
+    }
+
+    private void addCandidate(EventBlock block) {
+        candidates.put(block.firstSequence(), block.stream());
+    }
+
+    private void schedule() {
         if (requests.getAndIncrement() == 0) tasks.execute(this::serveRequests);
     }
 
@@ -100,13 +122,20 @@ public final class StreamMerger implements AutoCloseable {
             if (!needsRewrite(block) || !rewrite(block)) continue;
             if (table.blocks(BlockTotals::hasDeletions).stream()
                     .noneMatch(StreamMerger::needsRewrite)) onRewritten.run();
-            request();
+            requestFor(block);
             return;
         }
-        for (EventBlock block : table.blocks(totals -> totals.pairBytesMin() < smallBytes)) {
+        if (searchRequested.getAndSet(false))
+            table.blocks(totals -> totals.pairBytesMin() < smallBytes).forEach(this::addCandidate);
+        Map.Entry<Long, String> next;
+        while ((next = candidates.pollFirstEntry()) != null) {
+            EventBlock block = table.findLocal(next.getValue(), next.getKey());
+            if (block == null) continue;
             MergeChoice choice = choose(block);
             if (choice == null) continue;
-            if (merge(block, block.segments().subList(choice.from(), choice.to()))) request();
+            if (merge(block, block.segments().subList(choice.from(), choice.to())))
+                requestFor(block);
+            else addCandidate(block);
             return;
         }
     }

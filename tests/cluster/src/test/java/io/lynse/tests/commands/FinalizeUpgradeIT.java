@@ -21,6 +21,7 @@ import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.inprocess.ClusterJson;
 import io.lynse.tests.inprocess.FullDiskCluster;
@@ -44,6 +45,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The formats that no request asks for start only in new data, or after finalize-upgrade. */
@@ -145,6 +147,61 @@ class FinalizeUpgradeIT {
                     .contains("can run: 0.5.0", PENDING);
             assertFinalizes(upgraded);
         }
+    }
+
+    @Test
+    void theFinalizationRaisesTheStreamLimitOfAStandaloneNode() throws IOException {
+        try (Server fresh = Server.node(directory.resolve("a"))) {
+            fresh.api().call("/create_database", Map.of("database_name", "first"));
+        }
+        removeMarkersFrom(FormatLevel.TENANTS);
+        try (Server upgraded = Server.node(directory.resolve("a"))) {
+            assertHoldsStreamLimit(upgraded.api());
+            new Commands(upgraded.api()).run(FINALIZE);
+            assertRaisedStreamLimit(upgraded.api());
+        }
+    }
+
+    @Test
+    void theFinalizationRaisesTheStreamLimitOfACluster() throws IOException {
+        try (var nodes = new ShardNodes(directory.resolve("a"), 1)) {
+            Path config = ClusterJson.write(directory, nodes.uris());
+            OlderCluster.form(
+                    ClusterConfigFile.read(config), nodes.addresses().getFirst(), directory);
+            try (Server upgraded = Server.coordinator(config, directory.resolve("a.json"))) {
+                Api api = upgraded.api();
+                await().atMost(Server.TIMEOUT).until(() -> api.get("/readyz").status() == 200);
+                assertHoldsStreamLimit(api);
+                new Commands(api).run(FINALIZE);
+                assertRaisedStreamLimit(api);
+            }
+        }
+    }
+
+    private static void assertHoldsStreamLimit(Api api) throws IOException {
+        assertThat(pushToStreams(api, 0, 1000).status()).isEqualTo(204);
+        ApiResponse refused = pushToStreams(api, 1000, 1001);
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.text()).contains("finalize-upgrade");
+        await().atMost(Server.TIMEOUT).until(() -> reportsTooManyStreams(api));
+    }
+
+    private static void assertRaisedStreamLimit(Api api) throws IOException {
+        assertThat(pushToStreams(api, 1000, 1002).status()).isEqualTo(204);
+        assertThat(reportsTooManyStreams(api)).isFalse();
+    }
+
+    private static boolean reportsTooManyStreams(Api api) throws IOException {
+        return api.get("/api/v1/cluster/health").text().contains("too_many_streams");
+    }
+
+    private static ApiResponse pushToStreams(Api api, int from, int to) throws IOException {
+        var values = List.of(List.of(Instant.now().toEpochMilli() + "000000", "line"));
+        var streams =
+                IntStream.range(from, to)
+                        .mapToObj(n -> Map.of("stream", Map.of("index", "s" + n), "values", values))
+                        .toList();
+        return api.post("/loki/api/v1/push", Map.of("streams", streams));
     }
 
     @Test

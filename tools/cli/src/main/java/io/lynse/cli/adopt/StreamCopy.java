@@ -178,7 +178,8 @@ final class StreamCopy {
                     String.format(
                             Locale.ROOT,
                             "the destination refused %,d events. An event may have 8 MiB as JSON,"
-                                    + " and a shard group may have 1,000 streams",
+                                + " and a shard group may have 10,000 streams, or 1,000 before an"
+                                + " upgrade is finalized",
                             refused));
         }
 

@@ -84,6 +84,7 @@ public final class EntryDecoder {
                 || known == EntryType.REPLACE_REMOTE_BLOCK
                 || known == EntryType.APPEND_EVENTS_WITH_IDS
                 || known == EntryType.APPEND_DISTINCT_EVENTS
+                || known == EntryType.APPEND_EVENTS_WITH_LIMIT
                 || known == EntryType.EXPIRE_BLOCKS
                 || known == EntryType.DROP_STREAM
                 || known == EntryType.APPLY_RETENTION
@@ -227,6 +228,7 @@ public final class EntryDecoder {
                     REPLACE_REMOTE_BLOCK,
                     APPEND_EVENTS_WITH_IDS,
                     APPEND_DISTINCT_EVENTS,
+                    APPEND_EVENTS_WITH_LIMIT,
                     EXPIRE_BLOCKS,
                     DROP_STREAM,
                     APPLY_RETENTION,
