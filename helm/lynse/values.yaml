@@ -61,6 +61,25 @@ auth:
     existingSecret: ""
     # Name of the Secret entry that contains the file.
     entry: keys.txt
+  monitor:
+    # Key for Prometheus, with the role `monitor`. If empty, Prometheus gets the client key and the shard key. With
+    # `keysFile`, also add the line `prometheus monitor KEY` to that file. Requires the same keys as `keysFile`.
+    key: ""
+    # Name of an existing Secret to use instead. Its entry `key` contains the key, and its entry `keys.txt` contains the
+    # line `prometheus monitor KEY`.
+    existingSecret: ""
+  oidc:
+    # Issuer of the OIDC tokens that the coordinators or equal nodes accept. Requires `audience` and `keysFile`. If
+    # empty, they accept no OIDC tokens.
+    issuer: ""
+    # Value that the `aud` claim must contain.
+    audience: ""
+    # Claim that lists the groups. If empty, `groups`.
+    groupsClaim: ""
+    # Public client with which people sign in to the console. If empty, the console asks only for a key.
+    consoleClientId: ""
+    # Scopes that the console requests, separated by spaces. If empty, `openid profile`.
+    consoleScopes: ""
 
 tls:
   # Name of an existing Secret with `tls.crt`, `tls.key` and `ca.crt`. If set, all ports use TLS. TLS cannot be enabled
@@ -97,7 +116,8 @@ s3:
   existingSecret: ""
 
 endpointCa:
-  # Name of an existing ConfigMap with additional CA certificates for the S3 server and the embeddings endpoint.
+  # Name of an existing ConfigMap with additional CA certificates for the S3 server, the embeddings endpoint and the
+  # OIDC provider.
   existingConfigMap: ""
   # Name of an existing Secret to use instead of a ConfigMap.
   existingSecret: ""
@@ -336,6 +356,8 @@ qdrant:
   database: qdrant
   # Origins of the web pages that may call the REST API, such as https://app.example.com.
   corsOrigins: []
+  # Accepts Qdrant's tokens, signed with the client key.
+  jwtRbac: false
 
 otlp:
   # Port for OTLP logs over gRPC, in the pods and in the Service. Exporters default to 4317. 0 closes the port.
@@ -425,6 +447,12 @@ networkPolicy:
   embeddings:
     # Port of the embeddings endpoint that the coordinators or equal nodes can reach. If 0, port 443 is allowed when
     # their settings contain `LYNSE_EMBEDDINGS_MODEL`, unless they have `extraEgress` rules and `to` is empty.
+    port: 0
+    # NetworkPolicy peers that the pods can reach on that port. If empty, all are allowed.
+    to: []
+  oidc:
+    # Port of the OIDC provider that the coordinators or equal nodes can reach, if `auth.oidc.issuer` is set. If 0, the
+    # port of the issuer's URL.
     port: 0
     # NetworkPolicy peers that the pods can reach on that port. If empty, all are allowed.
     to: []

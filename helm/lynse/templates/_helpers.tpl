@@ -65,12 +65,38 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "lynse.tlsSecret" -}}{{ (.Values.tls).existingSecret | default "" }}{{- end -}}
 {{- define "lynse.keysFileSecret" -}}{{ (.Values.auth.keysFile).existingSecret | default "" }}{{- end -}}
 
+{{- /* Name of the Secret with the key for Prometheus. Empty if there is no such key. */ -}}
+{{- define "lynse.monitorSecret" -}}
+{{- if (.Values.auth.monitor).existingSecret }}{{ .Values.auth.monitor.existingSecret }}
+{{- else if (.Values.auth.monitor).key }}{{ include "lynse.fullname" . }}-monitor{{ end -}}
+{{- end -}}
+
+{{- /*
+A pod's keys file as YAML with the keys secret and entry. Empty if it has none. Arguments: root, servesClients.
+Shard nodes never get the clients' file, because its keys would bypass the coordinators.
+*/ -}}
+{{- define "lynse.keysFile" -}}
+{{- if and .servesClients (include "lynse.keysFileSecret" .root) -}}
+{{- dict "secret" (include "lynse.keysFileSecret" .root) "entry" (.root.Values.auth.keysFile.entry | default "keys.txt") | toYaml -}}
+{{- else if and (not .hook) (include "lynse.monitorSecret" .root) -}}
+{{- dict "secret" (include "lynse.monitorSecret" .root) "entry" "keys.txt" | toYaml -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The variable that names a pod's keys file. Arguments: root, servesClients. */ -}}
+{{- define "lynse.keysFileSetting" -}}
+{{- if include "lynse.keysFile" . }}
+- name: LYNSE_API_KEYS_FILE
+  value: /etc/lynse-keys/keys.txt
+{{- end }}
+{{- end -}}
+
 {{- /* The separate CA bundle as YAML with the keys kind, name and key. Empty if there is none. */ -}}
 {{- define "lynse.caBundle" -}}
 {{- include "lynse.caReference" ((.Values.tls).caBundle | default dict) -}}
 {{- end -}}
 
-{{- /* Like lynse.caBundle, for the S3 server and the embeddings endpoint. */ -}}
+{{- /* Like lynse.caBundle, for the S3 server, the embeddings endpoint and the OIDC provider. */ -}}
 {{- define "lynse.endpointCa" -}}
 {{- $ca := .Values.endpointCa | default dict -}}
 {{- if and $ca.existingConfigMap $ca.existingSecret }}{{ fail "Set only one of endpointCa.existingConfigMap and endpointCa.existingSecret." }}{{ end -}}
@@ -139,12 +165,12 @@ The mounts must not use subPath, because the kubelet does not update such a moun
       - {key: ca.crt, path: ca.crt}
   {{- end }}
 {{- end }}
-{{- if and .servesClients (include "lynse.keysFileSecret" .root) }}
+{{- with include "lynse.keysFile" . | fromYaml }}
 - name: keys
   secret:
-    secretName: {{ include "lynse.keysFileSecret" .root | quote }}
+    secretName: {{ quote .secret }}
     items:
-      - {key: {{ .root.Values.auth.keysFile.entry | default "keys.txt" | quote }}, path: keys.txt}
+      - {key: {{ quote .entry }}, path: keys.txt}
 {{- end }}
 {{- if and .servesClients (include "lynse.snapshotClaim" .root) }}
 - name: snapshots
@@ -164,7 +190,7 @@ The mounts must not use subPath, because the kubelet does not update such a moun
   mountPath: /etc/lynse-tls
   readOnly: true
 {{- end }}
-{{- if and .servesClients (include "lynse.keysFileSecret" .root) }}
+{{- if include "lynse.keysFile" . }}
 - name: keys
   mountPath: /etc/lynse-keys
   readOnly: true
@@ -220,6 +246,10 @@ syslog-tls: {port: {{ . }}, protocol: TCP, variable: LYNSE_SYSLOG_TLS_LISTEN}
   value: {{ get $ports "qdrant-grpc" | quote }}
 - name: LYNSE_QDRANT_DATABASE
   value: {{ .Values.qdrant.database | default "qdrant" | quote }}
+{{- if .Values.qdrant.jwtRbac }}
+- name: LYNSE_QDRANT_JWT_RBAC
+  value: "true"
+{{- end }}
 {{- with .Values.qdrant.corsOrigins }}
 - name: LYNSE_QDRANT_CORS_ORIGINS
   value: {{ join "," . | quote }}
@@ -382,13 +412,28 @@ number.
 {{- end }}
 {{- end -}}
 
+{{- /* The port of a URL. An empty URL has the port of HTTPS. */ -}}
+{{- define "lynse.urlPort" -}}
+{{- $url := urlParse . -}}
+{{- regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "80" "443" (eq $url.scheme "http")) -}}
+{{- end -}}
+
+{{- /* Egress rule for the OIDC provider. Empty without an issuer. */ -}}
+{{- define "lynse.oidcEgress" -}}
+{{- with (.Values.auth.oidc).issuer -}}
+- ports:
+    - {port: {{ ($.Values.networkPolicy.oidc).port | default (include "lynse.urlPort" .) }}, protocol: TCP}
+  {{- with ($.Values.networkPolicy.oidc).to }}
+  to: {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end -}}
+{{- end -}}
+
 {{- /* Egress rules for the S3 endpoint and its credentials. Empty without a bucket. */ -}}
 {{- define "lynse.s3Egress" -}}
 {{- if (.Values.s3).bucket -}}
-{{- $url := urlParse (.Values.s3.endpoint | default "") -}}
-{{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "80" "443" (eq $url.scheme "http")) -}}
 - ports:
-    - {port: {{ $port }}, protocol: TCP}
+    - {port: {{ include "lynse.urlPort" (.Values.s3.endpoint | default "") }}, protocol: TCP}
   {{- with .Values.networkPolicy.s3 }}
   to: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -408,7 +453,7 @@ number.
 {{- else }}{{ toString . | quote }}{{ end -}}
 {{- end -}}
 
-{{- /* Environment variables for the keys of a pod that serves clients and calls other nodes. */ -}}
+{{- /* Environment variables for the keys and tokens of a pod that serves clients and calls other nodes. */ -}}
 {{- define "lynse.keys" -}}
 {{- if include "lynse.hasClientKey" . }}
 - name: LYNSE_API_KEY
@@ -436,9 +481,18 @@ number.
       key: accepted-shard-keys
       optional: true
 {{- end }}
-{{- if include "lynse.keysFileSecret" . }}
-- name: LYNSE_API_KEYS_FILE
-  value: /etc/lynse-keys/keys.txt
+{{- include "lynse.keysFileSetting" (dict "root" . "servesClients" true) }}
+{{- if (.Values.auth.oidc).issuer }}
+{{- range $name, $value := .Values.auth.oidc }}
+{{- with $value }}
+- name: LYNSE_OIDC_{{ snakecase $name | upper }}
+  value: {{ quote . }}
+{{- end }}
+{{- end }}
+{{- if include "lynse.endpointCa" . }}
+- name: LYNSE_OIDC_CA_BUNDLE
+  value: /etc/lynse-endpoint-ca/ca.crt
+{{- end }}
 {{- end }}
 {{- end -}}
 

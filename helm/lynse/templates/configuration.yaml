@@ -36,6 +36,22 @@ data:
   accepted-client-keys: {{ .Values.auth.acceptedClientKeys | default "" | trim | b64enc | quote }}
   accepted-shard-keys: {{ .Values.auth.acceptedShardKeys | default "" | trim | b64enc | quote }}
 {{- end }}
+{{- if and (.Values.auth.monitor).key (not (.Values.auth.monitor).existingSecret) }}
+{{- $key := trim .Values.auth.monitor.key }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "lynse.monitorSecret" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "lynse.labels" . | nindent 4 }}
+    {{- include "lynse.selectorLabels" . | nindent 4 }}
+type: Opaque
+data:
+  key: {{ b64enc $key | quote }}
+  keys.txt: {{ printf "prometheus monitor %s\n" $key | b64enc | quote }}
+{{- end }}
 {{- if .Values.serviceAccount.create }}
 ---
 apiVersion: v1

@@ -40,7 +40,12 @@ spec:
             key: {{ quote $ca.key }}
       {{- end }}
       {{- $isShard := eq $component "shard" }}
-      {{- if include (ternary "lynse.hasShardKey" "lynse.hasClientKey" $isShard) $ }}
+      {{- if include "lynse.monitorSecret" $ }}
+      authorization:
+        credentials:
+          name: {{ include "lynse.monitorSecret" $ | quote }}
+          key: key
+      {{- else if include (ternary "lynse.hasShardKey" "lynse.hasClientKey" $isShard) $ }}
       authorization:
         credentials:
           name: {{ include "lynse.secret" $ }}

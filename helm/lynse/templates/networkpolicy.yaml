@@ -44,6 +44,7 @@ spec:
     {{- include "lynse.dnsEgress" . | nindent 4 }}
     {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with include "lynse.embeddingsEgress" (dict "root" . "component" "node") }}{{ . | nindent 4 }}{{ end }}
+    {{- with include "lynse.oidcEgress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.node).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -140,6 +141,7 @@ spec:
     {{- include "lynse.dnsEgress" . | nindent 4 }}
     {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with include "lynse.embeddingsEgress" (dict "root" . "component" "coordinator") }}{{ . | nindent 4 }}{{ end }}
+    {{- with include "lynse.oidcEgress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.coordinator).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -9,12 +9,24 @@
 {{- if and ((.Values.tls).caBundle).existingConfigMap ((.Values.tls).caBundle).existingSecret }}
 {{- fail "tls.caBundle has both existingConfigMap and existingSecret. Remove one." }}
 {{- end }}
-{{- if include "lynse.keysFileSecret" . }}
+{{- if or (include "lynse.keysFileSecret" .) (include "lynse.monitorSecret" .) }}
+{{- $value := ternary "auth.monitor" "auth.keysFile" (empty (include "lynse.keysFileSecret" .)) }}
 {{- if not (include "lynse.hasClientKey" .) }}
-{{- fail "auth.keysFile needs a client key, because the pods never send keys from the file. Set auth.clientKey or auth.existingSecret." }}
+{{- fail (print $value " needs a client key, because the pods never send keys from the file. Set auth.clientKey or auth.existingSecret.") }}
 {{- else if not (or (include "lynse.hasShardKey" .) (include "lynse.hasEqualNodes" .)) }}
-{{- fail "auth.keysFile needs a shard key, because open shard nodes would bypass the roles. Set auth.shardKey or auth.existingSecret." }}
+{{- fail (print $value " needs a shard key, because open shard nodes would bypass the roles. Set auth.shardKey or auth.existingSecret.") }}
 {{- end }}
+{{- end }}
+{{- $oidc := .Values.auth.oidc | default dict }}
+{{- if and (compact (values $oidc)) (not (and $oidc.issuer $oidc.audience)) }}
+{{- fail "auth.oidc needs an issuer and an audience. Set auth.oidc.issuer and auth.oidc.audience." }}
+{{- else if and $oidc.issuer (not (include "lynse.keysFileSecret" .)) }}
+{{- fail "auth.oidc needs a keys file, which gives the groups their roles. Set auth.keysFile.existingSecret." }}
+{{- else if and $oidc.consoleScopes (not $oidc.consoleClientId) }}
+{{- fail "auth.oidc.consoleScopes needs a client. Set auth.oidc.consoleClientId." }}
+{{- end }}
+{{- if and (.Values.qdrant).jwtRbac (not (and (.Values.qdrant).enabled (include "lynse.hasClientKey" .))) }}
+{{- fail "qdrant.jwtRbac needs the Qdrant API, and a client key that signs the tokens. Set qdrant.enabled, and auth.clientKey or auth.existingSecret." }}
 {{- end }}
 {{- /* A cluster keeps the addresses with which it was formed, including their scheme. */}}
 {{- $service := printf "%s-%s" (include "lynse.fullname" .) (ternary "shards" "nodes" (empty (include "lynse.hasEqualNodes" .))) }}

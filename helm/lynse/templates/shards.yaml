@@ -74,6 +74,7 @@ spec:
                   key: accepted-shard-keys
                   optional: true
             {{- end }}
+            {{- with include "lynse.keysFileSetting" (dict "root" $ "servesClients" false) | trim }}{{ . | nindent 12 }}{{ end }}
             {{- include "lynse.settings" (dict "root" $ "service" $.Values.shard "minHeap" "1g") | trim | nindent 12 }}
           ports:
             - name: http

@@ -174,6 +174,27 @@ class NetworkPolicyIT {
 
     @ParameterizedTest
     @CsvSource({
+        "defaults,    https://login.example/staff, 0,    coordinator, 443,  true",
+        "defaults,    https://login.example/staff, 0,    shard node,  443,  false",
+        "equal-nodes, https://login.example:8443,  0,    equal node,  8443, true",
+        "equal-nodes, https://login.example,       8443, equal node,  8443, true",
+        "equal-nodes, https://login.example,       8443, equal node,  443,  false"
+    })
+    void podsThatServeClientsReachTheOidcProvider(
+            String file, String issuer, int allowed, String from, int port, boolean passes)
+            throws IOException {
+        Manifests chart =
+                render(
+                        file + ".yaml",
+                        "--set=auth.existingSecret=keys,auth.keysFile.existingSecret=named-keys",
+                        "--set=auth.oidc.audience=lynse,auth.oidc.issuer=" + issuer,
+                        "--set=networkPolicy.oidc.port=" + allowed);
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, "stranger"), port))
+                .isEqualTo(passes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "'s3.bucket=logs,networkPolicy.eksPodIdentity=true', 169.254.170.23/32",
         "'networkPolicy.embeddings.port=80,networkPolicy.embeddings.to[0].ipBlock.cidr=10.1.0.0/16',"
             + " 10.1.0.0/16"

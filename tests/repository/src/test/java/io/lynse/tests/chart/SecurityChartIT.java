@@ -14,13 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/**
- * Checks the chart's {@code tls}, {@code auth.keysFile} and {@code snapshots} values in both
- * layouts.
- */
+/** Checks the chart's {@code tls}, {@code auth} and {@code snapshots} values in both layouts. */
 class SecurityChartIT {
 
     private static final Path DEFAULTS = Helm.CHART.resolve("ci/defaults.yaml");
@@ -54,7 +53,7 @@ class SecurityChartIT {
     void onlyPodsThatServeClientsGetTheKeysFile(String layout) throws IOException {
         for (JsonNode workload : secured(layout).workloads()) {
             JsonNode pod = workload.at("/spec/template/spec");
-            if (pod.at("/containers/0/name").asText().equals("shard")) {
+            if (isShard(pod)) {
                 assertThat(pod.toString()).doesNotContain("named-keys", "LYNSE_API_KEYS_FILE");
             } else {
                 assertThat(sourceOf(pod, "LYNSE_API_KEYS_FILE")).isEqualTo("named-keys/roles");
@@ -64,11 +63,81 @@ class SecurityChartIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"shards", "equal-nodes"})
+    void everyScrapedPodAcceptsTheMonitorKeyThatPrometheusSends(String layout) throws IOException {
+        String key = "monitor-key-0123456789";
+        Path file = Files.writeString(directory.resolve("monitor.key"), key + "\n");
+        Manifests chart =
+                secured(
+                        layout,
+                        "--set=auth.keysFile.existingSecret=",
+                        "--set-file=auth.monitor.key=" + file);
+
+        String name = "release-lynse-monitor";
+        JsonNode data = chart.named("Secret", name).path("data");
+        assertThat(Base64.getDecoder().decode(data.path("key").asText())).asString().isEqualTo(key);
+        assertThat(Base64.getDecoder().decode(data.path("keys.txt").asText()))
+                .asString()
+                .isEqualTo("prometheus monitor " + key + "\n");
+        assertThat(scrapeCredentials(chart)).containsOnly(name + "/key");
+        assertThat(chart.workloads().stream().map(workload -> workload.at("/spec/template/spec")))
+                .extracting(pod -> sourceOf(pod, "LYNSE_API_KEYS_FILE"))
+                .containsOnly(name + "/keys.txt");
+        assertThat(chart.ofKind("Pod")).noneMatch(hook -> hook.toString().contains("lynse-keys"));
+        chart.all().forEach(StrictKubernetes::check);
+    }
+
+    @Test
+    void theClientsKeysFileReplacesTheMonitorFileExceptOnShardNodes() throws IOException {
+        Manifests chart = secured("shards", "--set=auth.monitor.existingSecret=scraper");
+
+        assertThat(chart.ofKind("Secret")).isEmpty();
+        assertThat(scrapeCredentials(chart)).containsExactly("scraper/key", "scraper/key");
+        for (JsonNode workload : chart.workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            assertThat(sourceOf(pod, "LYNSE_API_KEYS_FILE"))
+                    .isEqualTo(isShard(pod) ? "scraper/keys.txt" : "named-keys/roles");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shards, coordinator", "equal-nodes, node"})
+    void onlyPodsThatServeClientsAcceptTokens(String layout, String service) throws IOException {
+        Manifests chart =
+                secured(
+                        layout,
+                        "--set=auth.oidc.issuer=https://login.example,auth.oidc.audience=lynse",
+                        "--set=auth.oidc.groupsClaim=roles,auth.oidc.consoleClientId=console",
+                        "--set=auth.oidc.consoleScopes=openid,endpointCa.existingSecret=trust",
+                        "--set=qdrant.enabled=true,qdrant.jwtRbac=true",
+                        "--set=" + service + ".settings.LYNSE_AUDIT_LEVEL=all");
+        Map<String, String> expected =
+                Map.of(
+                        "LYNSE_OIDC_ISSUER", "https://login.example",
+                        "LYNSE_OIDC_AUDIENCE", "lynse",
+                        "LYNSE_OIDC_GROUPS_CLAIM", "roles",
+                        "LYNSE_OIDC_CONSOLE_CLIENT_ID", "console",
+                        "LYNSE_OIDC_CONSOLE_SCOPES", "openid",
+                        "LYNSE_OIDC_CA_BUNDLE", "/etc/lynse-endpoint-ca/ca.crt",
+                        "LYNSE_QDRANT_JWT_RBAC", "true",
+                        "LYNSE_AUDIT_LEVEL", "all");
+
+        assertThat(ProductSettings.ofCoordinators()).containsAll(expected.keySet());
+        for (JsonNode workload : chart.workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            Map<String, String> variables = ChartIT.variables(pod.at("/containers/0"));
+            if (isShard(pod)) assertThat(variables.keySet()).noneMatch(expected::containsKey);
+            else assertThat(variables).containsAllEntriesOf(expected);
+        }
+        chart.all().forEach(StrictKubernetes::check);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "equal-nodes"})
     void onlyPodsThatServeClientsShareTheSnapshotVolume(String layout) throws IOException {
         for (JsonNode workload : secured(layout).workloads()) {
             JsonNode pod = workload.at("/spec/template/spec");
             String root = ChartIT.variables(pod.at("/containers/0")).get("LYNSE_SNAPSHOT_ROOT");
-            if (pod.at("/containers/0/name").asText().equals("shard")) {
+            if (isShard(pod)) {
                 assertThat(pod.toString()).doesNotContain("shared-files", "LYNSE_SNAPSHOT_ROOT");
             } else {
                 JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", root);
@@ -163,6 +232,11 @@ class SecurityChartIT {
         "'tls.existingSecret=a,tls.caBundle.existingConfigMap=b,tls.caBundle.existingSecret=c',"
                 + " Remove one",
         "auth.keysFile.existingSecret=keys, Set auth.clientKey",
+        "'auth.monitor.existingSecret=a,auth.clientKey=key', auth.monitor needs a shard key",
+        "auth.monitor.key=short, monitor",
+        "auth.oidc.issuer=https://login.example, auth.oidc.audience",
+        "'auth.oidc.issuer=https://login.example,auth.oidc.audience=a', Set auth.keysFile",
+        "'qdrant.jwtRbac=true,qdrant.enabled=true', auth.clientKey",
         "'auth.keysFile.existingSecret=keys,auth.clientKey=key', Set auth.shardKey"
     })
     void incompleteValuesAreRejected(String values, String advice) throws IOException {
@@ -206,7 +280,9 @@ class SecurityChartIT {
                         helm().render(
                                         DEFAULTS,
                                         "--set",
-                                        "tls=null,auth.keysFile=null,snapshots=null,endpointCa=null"))
+                                        "tls=null,auth.keysFile=null,snapshots=null,endpointCa=null",
+                                        "--set",
+                                        "auth.monitor=null,auth.oidc=null,networkPolicy.oidc=null"))
                 .isEqualTo(helm().render(DEFAULTS));
     }
 
@@ -246,6 +322,18 @@ class SecurityChartIT {
         return secret.at("/secretName").asText() + "/" + item.at("/key").asText();
     }
 
+    private static boolean isShard(JsonNode pod) {
+        return pod.at("/containers/0/name").asText().equals("shard");
+    }
+
+    /** Returns SECRET/ENTRY for the key of each ServiceMonitor. */
+    private static List<String> scrapeCredentials(Manifests chart) {
+        return chart.ofKind("ServiceMonitor")
+                .map(monitor -> monitor.at("/spec/endpoints/0/authorization/credentials"))
+                .map(source -> source.path("name").asText() + "/" + source.path("key").asText())
+                .toList();
+    }
+
     private static JsonNode find(JsonNode array, String field, @Nullable Object value) {
         return array.valueStream()
                 .filter(element -> element.path(field).asText().equals(String.valueOf(value)))
@@ -254,9 +342,9 @@ class SecurityChartIT {
                         () -> new AssertionError("no " + field + " " + value + " in " + array));
     }
 
-    private static Manifests secured(String layout) throws IOException {
-        return helm().render(
-                        DEFAULTS,
+    private static Manifests secured(String layout, String... moreOptions) throws IOException {
+        Stream<String> options =
+                Stream.of(
                         "--set",
                         "layout=" + layout + ",monitoring.serviceMonitor.enabled=true",
                         "--set",
@@ -265,6 +353,9 @@ class SecurityChartIT {
                         "auth.existingSecret=keys,auth.keysFile.existingSecret=named-keys",
                         "--set",
                         "auth.keysFile.entry=roles,snapshots.existingClaim=shared-files");
+        return helm().render(
+                        DEFAULTS,
+                        Stream.concat(options, Stream.of(moreOptions)).toArray(String[]::new));
     }
 
     private static Helm helm() {
