@@ -18,6 +18,7 @@ import io.lynse.cli.running.QueriesCommand;
 import io.lynse.cli.status.StatusCommand;
 import io.lynse.cli.transfer.ExportCommand;
 import io.lynse.cli.transfer.ImportCommand;
+import io.lynse.cli.usage.UsageCommand;
 import io.lynse.cli.vectors.CollectionsCommand;
 import io.lynse.cli.vectors.SearchCommand;
 import io.lynse.model.version.ProductVersion;
@@ -60,6 +61,7 @@ import java.util.Map;
             EraseCommand.class,
             StatusCommand.class,
             QueriesCommand.class,
+            UsageCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RetentionCommand.class,

@@ -36,7 +36,7 @@ class VectorCommandsIT {
             """
             {"data": {"collections": [
               {"database": "d", "name": "a", "dim": 4, "dtype": "float32", "rows": 128, "vector_bytes": 2048,
-               "index_mode": "HNSW-IP", "index_state": "ready", "unavailable_groups": []},
+               "index_mode": "HNSW-IP", "index_state": "ready", "stored_bytes": 5120, "unavailable_groups": []},
               {"database": "d", "name": "b", "dim": 2, "dtype": "float16", "rows": null, "vector_bytes": null,
                "index_mode": null, "index_state": null, "unavailable_groups": ["g01"]}]}}
             """;
@@ -67,9 +67,9 @@ class VectorCommandsIT {
         assertThat(run("collections")).isZero();
         assertThat(out.toString().lines())
                 .containsExactly(
-                        "COLLECTION  ROWS  DIM  TYPE     VECTORS  INDEX    STATE",
-                        "d/a         128   4    float32  2.0 KiB  HNSW-IP  ready",
-                        "d/b         -     2    float16  -        -        -");
+                        "COLLECTION  ROWS  DIM  TYPE     VECTORS  INDEX    STATE  STORED",
+                        "d/a         128   4    float32  2.0 KiB  HNSW-IP  ready  5.0 KiB",
+                        "d/b         -     2    float16  -        -        -      -");
         assertThat(err.toString()).contains("g01");
     }
 

@@ -56,6 +56,12 @@ class LogObjectCommandsIT {
     }
 
     @Test
+    void usageListsTheSizeOfTheStream() {
+        assertThat(lynse.run("usage", "streams", "--limit=10000", "--format=csv").lines())
+                .anyMatch(line -> line.matches(STREAM + ",[1-9][0-9]*"));
+    }
+
+    @Test
     void aSavedQueryIsListedRunReplacedAndDeleted() {
         lynse.run("saved", "create", "command_count", COUNT);
         assertThat(lynse.run("saved", "list")).contains("command_count", COUNT);

@@ -122,6 +122,36 @@ class QueriesPageIT {
     }
 
     @Test
+    void theUsagePageRanksManyStreamsAndCombinesTheNodesMeasurements() {
+        signIn("#/queries", ADMIN).waitForText("main", "No running queries");
+        browser.script(
+                """
+                const indexes = Array.from({length: 10000}, (_, i) => ({ name: `team-${i}`, stored_bytes: i * i * 99 }));
+                indexes.push({ name: 'unreadable', stored_bytes: null });
+                const row = (node, stored_bytes, used_age_seconds) => ({
+                    key: 'shop', node, requests: 1, ingest_bytes: 0, active_queries: 0, used_age_seconds,
+                    quotas: { stored_bytes: 10240, max_streams: 5 }, refused: { stored_bytes: 2 },
+                    used: { stored_bytes, max_streams: 5 } });
+                const usage = [row('node-1', 1024, 600), row('node-2', 9216, 3)];
+                const original = fetch;
+                window.fetch = async (url, options) => /indexes|usage/.test(url)
+                    ? Response.json({ data: { indexes, usage, unreachable_nodes: [] } }) : original(url, options);
+                """);
+
+        browser.click("#top nav a", "Usage").waitForText("#largest-streams", "20 of 10,001");
+        assertThat(browser.texts("#largest-streams td a"))
+                .hasSize(20)
+                .startsWith("unreadable", "team-9999", "team-9998");
+        browser.waitForText("#storage-quotas", "4 refused nearly full 9 KiB of 10 KiB")
+                .waitForText("#storage-quotas", "full 5 of 5")
+                .waitForCount("#storage-quotas tbody tr", 1);
+
+        browser.type("#size-filter", "TEAM 1234").waitForCount("#largest-streams tr", 1);
+        browser.resize(360, 640);
+        assertThat(measure("document.documentElement.scrollWidth")).isLessThanOrEqualTo(360);
+    }
+
+    @Test
     void unreachableNodesAreNamedAndAnEndedQueryIsNoError() {
         signIn("#/queries", ADMIN).waitForText("main", "No running queries");
         browser.script(

@@ -86,16 +86,20 @@ public final class CollectionsCommand implements Callable<Integer> {
     }
 
     private static JsonNode tableRow(JsonNode collection) {
-        JsonNode bytes = collection.path("vector_bytes");
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("COLLECTION", text(collection, "database") + "/" + text(collection, "name"))
                 .put("ROWS", text(collection, "rows"))
                 .put("DIM", text(collection, "dim"))
                 .put("TYPE", text(collection, "dtype"))
-                .put("VECTORS", bytes.isNumber() ? NodeSummary.size(bytes.asLong()) : MISSING)
+                .put("VECTORS", size(collection.path("vector_bytes")))
                 .put("INDEX", text(collection, "index_mode"))
-                .put("STATE", text(collection, "index_state"));
+                .put("STATE", text(collection, "index_state"))
+                .put("STORED", size(collection.path("stored_bytes")));
+    }
+
+    private static String size(JsonNode bytes) {
+        return bytes.isNumber() ? NodeSummary.size(bytes.asLong()) : MISSING;
     }
 
     private static String text(JsonNode collection, String key) {

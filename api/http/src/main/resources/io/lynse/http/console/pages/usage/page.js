@@ -1,14 +1,19 @@
-// The Usage page: the load of each API key on each node, beside its quotas.
+// The Usage page: the load of each API key on each node beside its quotas, and the largest streams and collections.
 import { html, nothing, render } from '../../vendor/lit-html.js';
 import { ApiError, get } from '../../lib/api.js';
 import { formatTime } from '../../lib/format.js';
 import { poll } from '../../lib/poll.js';
 import { errorState, loadingState } from '../../lib/states.js';
+import { LargestList } from './largest.js';
+import { storageTable } from './storage-table.js';
 import { usageTable } from './usage-table.js';
 
 /** @typedef {import('./usage-table.js').Sample} Sample */
 
 const REFRESH_MILLIS = 2000;
+/** The sizes cost the server a pass over all streams and collections. */
+const SIZES_REFRESH_MILLIS = 30_000;
+const FILTER_DELAY_MILLIS = 300;
 /** The rates cover about 10 seconds. */
 const SAMPLES_MAX = 6;
 
@@ -21,6 +26,9 @@ export function mount(root, route) {
   let samples = [];
   /** @type {unknown} */
   let loadError;
+  const lists = LargestList.permitted();
+  let filter = '';
+  let filterTimer = 0;
 
   async function refresh() {
     // Each denied request would add an audit record, or ask for a key again.
@@ -35,6 +43,27 @@ export function mount(root, route) {
     draw();
   }
 
+  function refreshSizes() {
+    return Promise.all(lists.map((list) => list.refresh(filter, route.signal).then(draw)));
+  }
+
+  /** @param {InputEvent} event */
+  function changeFilter(event) {
+    filter = /** @type {HTMLInputElement} */ (event.target).value;
+    clearTimeout(filterTimer);
+    filterTimer = setTimeout(refreshSizes, FILTER_DELAY_MILLIS);
+  }
+
+  function sizes() {
+    return html`
+      <div class="row">
+        <input id="size-filter" type="search" aria-label="Filter streams and collections" placeholder="Filter by name" @input=${changeFilter}>
+        <span class="muted">Sizes count one copy, without replicas.</span>
+      </div>
+      <div class="columns">${lists.map((list) => list.view(refreshSizes))}</div>
+    `;
+  }
+
   /** @param {Sample} latest */
   function content(latest) {
     const warning = html`
@@ -44,8 +73,9 @@ export function mount(root, route) {
     `;
     return html`
       ${latest.unreachable_nodes.length > 0 ? warning : nothing}
+      ${storageTable(latest.usage)}
       <section class="card scroll" aria-label="Usage by key">${usageTable(latest, samples[0])}</section>
-      <p class="muted">Quotas hold per node, and are shown as of the key's latest request. Totals and refusals count from the start of the node.</p>
+      <p class="muted">These quotas hold per node, and are shown as of the key's latest request. Totals and refusals count from the start of the node.</p>
     `;
   }
 
@@ -60,6 +90,7 @@ export function mount(root, route) {
         ${loadError ? errorState(loadError, refresh) : nothing}
         ${latest ? content(latest) : nothing}
         ${latest || loadError ? nothing : loadingState()}
+        ${lists.length > 0 ? sizes() : nothing}
       `,
       root,
     );
@@ -67,4 +98,5 @@ export function mount(root, route) {
 
   draw();
   poll(refresh, REFRESH_MILLIS, route.signal);
+  poll(refreshSizes, SIZES_REFRESH_MILLIS, route.signal);
 }

@@ -12,6 +12,9 @@ import { badge } from '../../lib/states.js';
  * @property {number} active_queries
  * @property {Record<string, number>} quotas
  * @property {Record<string, number>} refused
+ * @property {Record<string, number>} [used] the use of the storage quotas
+ * @property {number} [used_age_seconds]
+ * @property {boolean} [used_is_estimate]
  */
 
 /** @typedef {{usage: Usage[], unreachable_nodes: string[], time: number}} Sample */
