@@ -50,6 +50,8 @@ class ConsoleFilesIT {
         "/console/vendor/lit-html.js,    text/javascript, lit-html",
         "/console/vendor/uplot.js,       text/javascript, uPlot",
         "/console/vendor/codemirror__view.js, text/javascript, ./codemirror__state.js",
+        "/console/vendor/oidc-client-ts.js, text/javascript, export default oidc",
+        "/console/sign-in.json,          application/json, {}",
         "/console/vendor/uplot.css,      text/css,        .uplot"
     })
     void aFileNeedsNoKeyAndHasTheSecurityHeaders(String path, String type, String content) {

@@ -20,6 +20,7 @@ import io.lynse.http.auth.TokenVerifier;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
+import io.lynse.http.console.ConsoleSignIn;
 import io.lynse.http.health.ListenerFailures;
 import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.ingest.IngestRoutes;
@@ -47,6 +48,7 @@ import io.lynse.http.running.RunningQueryBeans;
 import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.snapshot.SnapshotRoutes;
 import io.lynse.http.token.OidcBeans;
+import io.lynse.http.token.OidcProvider;
 import io.lynse.http.tomcat.ClientAddressValve;
 import io.lynse.http.tomcat.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
@@ -84,11 +86,13 @@ import org.springframework.core.Ordered;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -332,8 +336,13 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<ConsoleFilter> consoleFilter() {
-        FilterRegistrationBean<ConsoleFilter> registration = registered(new ConsoleFilter(), 2);
+    FilterRegistrationBean<ConsoleFilter> consoleFilter(
+            OidcSettings oidc, Optional<OidcProvider> provider) throws IOException {
+        var signIn =
+                new ConsoleSignIn(
+                        oidc, () -> provider.map(OidcProvider::endpointOrigins).orElse(List.of()));
+        FilterRegistrationBean<ConsoleFilter> registration =
+                registered(new ConsoleFilter(signIn), 2);
         registration.setUrlPatterns(List.of("/console/*"));
         return registration;
     }

@@ -49,6 +49,11 @@ final class ConsoleFiles {
                     Map.entry("style-mod", "src/style-mod.js"),
                     Map.entry("w3c-keyname", "index.js"));
 
+    /** This library has no WebJar. Its bundle is a classic script that defines {@code oidc}. */
+    private static final String OIDC_BUNDLE = "third-party/oidc-client-ts/oidc-client-ts.min.js";
+
+    private static final String OIDC_MODULE = "vendor/oidc-client-ts.js";
+
     /** Matches an import by npm package name, which a browser cannot resolve. */
     private static final Pattern PACKAGE_IMPORT =
             Pattern.compile("(?m)^(import .* from )'@?([\\w/-]+)';$");
@@ -73,6 +78,7 @@ final class ConsoleFiles {
         if (VENDOR_MODULE.matcher(name).matches()) {
             content = PACKAGE_IMPORT.matcher(content).replaceAll(ConsoleFiles::relativeImport);
         }
+        if (name.equals(OIDC_MODULE)) content += "\nexport default oidc;\n";
         var file = new ConsoleFile(contentType, content.getBytes(UTF_8));
         cache.put(name, file);
         return Optional.of(file);
@@ -80,6 +86,7 @@ final class ConsoleFiles {
 
     private static ClassPathResource locate(String name) throws IOException {
         if (name.equals("vendor/uplot.css")) return inWebJar("uplot", "dist/uPlot.min.css");
+        if (name.equals(OIDC_MODULE)) return resource(OIDC_BUNDLE);
         Matcher module = VENDOR_MODULE.matcher(name);
         String path = module.matches() ? MODULES.get(module.group(1)) : null;
         return path == null

@@ -1,5 +1,7 @@
 package io.lynse.http.console;
 
+import static java.util.stream.Collectors.joining;
+
 import io.lynse.http.routetable.SeparatePort;
 
 import jakarta.servlet.Filter;
@@ -27,7 +29,9 @@ public final class ConsoleFilter implements Filter {
 
     private static final String PATH = "/console/";
     private static final String PATH_WITHOUT_SLASH = "/console";
+    private static final String SIGN_IN_PATH = PATH + "sign-in.json";
 
+    /** The placeholder is for the origins of the OIDC provider. */
     private static final String CONTENT_SECURITY_POLICY =
             String.join(
                     "; ",
@@ -35,7 +39,7 @@ public final class ConsoleFilter implements Filter {
                     "script-src 'self'",
                     "style-src 'self'",
                     "img-src 'self' data:",
-                    "connect-src 'self'",
+                    "connect-src 'self'%s",
                     "base-uri 'none'",
                     "form-action 'none'",
                     "frame-ancestors 'none'",
@@ -47,6 +51,13 @@ public final class ConsoleFilter implements Filter {
             Pattern.compile("(?i)(^|,)\\s*gzip\\s*(,|$|;\\s*q=(1|0\\.0*[1-9]))");
 
     private final ConsoleFiles files = new ConsoleFiles();
+    private final ConsoleSignIn signIn;
+    private final ConsoleFile signInFile;
+
+    public ConsoleFilter(ConsoleSignIn signIn) throws IOException {
+        this.signIn = signIn;
+        signInFile = new ConsoleFile("application/json", signIn.json());
+    }
 
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
@@ -76,15 +87,18 @@ public final class ConsoleFilter implements Filter {
         }
         if (!path.startsWith(PATH)) return false;
         Optional<ConsoleFile> file =
-                files.find(path.equals(PATH) ? "index.html" : path.substring(PATH.length()));
+                path.equals(SIGN_IN_PATH)
+                        ? Optional.of(signInFile)
+                        : files.find(
+                                path.equals(PATH) ? "index.html" : path.substring(PATH.length()));
         if (file.isPresent()) send(file.get(), request, response);
         return file.isPresent();
     }
 
-    private static void send(
-            ConsoleFile file, HttpServletRequest request, HttpServletResponse response)
+    private void send(ConsoleFile file, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        response.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
+        String origins = signIn.origins().stream().map(origin -> " " + origin).collect(joining());
+        response.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY.formatted(origins));
         response.setHeader("X-Content-Type-Options", "nosniff");
         response.setHeader("Referrer-Policy", "no-referrer");
         // File names have no version, so the browser must revalidate to notice an upgrade.

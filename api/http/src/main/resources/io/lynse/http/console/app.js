@@ -1,10 +1,10 @@
 // The entry point: renders the navigation, and mounts the page that the URL names.
 import { html, nothing, render } from './vendor/lit-html.js';
-import { loadAccess, mayOpen } from './lib/access.js';
-import { forgetKey, hasKey } from './lib/key.js';
+import { displayName, loadAccess, mayOpen } from './lib/access.js';
+import { askForKey, currentSession, hasKey, signOut, startSession } from './lib/key.js';
 import { clearHistory } from './lib/query-history.js';
 import { link, parseLocation, Route } from './lib/route.js';
-import { errorState, loadingState } from './lib/states.js';
+import { emptyState, errorState, loadingState } from './lib/states.js';
 import { applyTheme, currentTheme, toggleTheme } from './lib/theme.js';
 
 /**
@@ -42,17 +42,39 @@ function renderHeader() {
             html`<a href="#/${name}" aria-current=${name === route?.page ? 'page' : nothing}>${title}</a>`,
         )}
       </nav>
-      ${hasKey() ? html`<button id="sign-out" class="quiet" @click=${signOut}>Sign out</button>` : nothing}
+      ${user()}
+      ${hasKey() ? html`<button id="sign-out" class="quiet" @click=${leave}>Sign out</button>` : nothing}
       <button id="theme" class="quiet" aria-label="${otherTheme} theme" @click=${toggleTheme}>${otherTheme}</button>
     `,
     header,
   );
 }
 
-function signOut() {
+function user() {
+  const session = currentSession();
+  if (!session) return nothing;
+  const signIn = async () => (await askForKey()) && location.reload();
+  if (session.expired) return html`<button id="expired" @click=${signIn}>Session expired</button>`;
+  const name = session.userName ?? displayName() ?? '';
+  return html`<span id="user" class="truncate" title=${name}>${name}</span>`;
+}
+
+function leave() {
   clearHistory();
-  forgetKey();
-  location.reload();
+  // The provider may be slow to respond, and the data must not stay on the screen.
+  closePage(loadingState('Signing out…'));
+  return signOut();
+}
+
+/** @param {unknown} content replaces the open page */
+function closePage(content) {
+  route?.close();
+  route = undefined;
+  pages = [];
+  renderHeader();
+  const root = document.createElement('div');
+  render(content, root);
+  main.replaceChildren(root);
 }
 
 async function showPage() {
@@ -89,7 +111,12 @@ async function showPage() {
 }
 
 async function applyKey() {
-  await loadAccess();
+  const refusal = await loadAccess();
+  if (refusal) {
+    const hint = 'Ask an operator for access, and then sign out and sign in again.';
+    closePage(html`${errorState(refusal)}${emptyState('You have no access to this server', hint)}`);
+    return;
+  }
   pages = PAGES.filter(({ name }) => mayOpen(name));
   renderHeader();
   if (!route || !mayOpen(route.page)) await showPage();
@@ -100,4 +127,5 @@ renderHeader();
 addEventListener('hashchange', showPage);
 addEventListener('themechange', renderHeader);
 addEventListener('keychange', applyKey);
-applyKey();
+addEventListener('sessionchange', renderHeader);
+startSession().finally(applyKey);

@@ -101,6 +101,11 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
         return this;
     }
 
+    Browser clearCookies() {
+        chromium().devTools("Network.clearBrowserCookies", Map.of());
+        return this;
+    }
+
     Browser reload() {
         driver().navigate().refresh();
         return this;

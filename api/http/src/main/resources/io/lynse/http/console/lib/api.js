@@ -1,6 +1,6 @@
 // Calls to the public HTTP API of the server that delivered the console.
 import { parseJson, toJson } from './json.js';
-import { currentKey, replaceKey } from './key.js';
+import { currentKey, currentSession, offersSignIn, replaceKey } from './key.js';
 import { queryString } from './route.js';
 
 /** The parent of /console/, so that the console also works under a proxy's path prefix. */
@@ -101,7 +101,10 @@ export function isAborted(error) {
  * @returns {ApiError}
  */
 function toError(status, text) {
-  if (status === 401) return new ApiError(status, 'unauthorized', 'The server requires a valid API key.');
+  if (status === 401) {
+    const required = `The server requires ${offersSignIn() ? 'a sign-in or ' : ''}a valid API key.`;
+    return new ApiError(status, 'unauthorized', currentSession()?.expired ? 'Your session has expired.' : required);
+  }
   try {
     const { code, error } = JSON.parse(text);
     return typeof error === 'string'

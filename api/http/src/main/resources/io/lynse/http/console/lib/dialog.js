@@ -19,7 +19,7 @@ export function showDialog({ title, body, action, danger = false, dismiss = 'Can
     /** @param {SubmitEvent} event */
     const submit = (event) => {
       event.preventDefault();
-      result = new FormData(/** @type {HTMLFormElement} */ (event.target));
+      result = new FormData(/** @type {HTMLFormElement} */ (event.target), event.submitter);
       dialog.close();
     };
     render(

@@ -2,7 +2,7 @@
 import { html, nothing } from '../vendor/lit-html.js';
 import { mayOpen } from './access.js';
 import { ApiError } from './api.js';
-import { askForKey } from './key.js';
+import { askForKey, offersSignIn } from './key.js';
 
 /** @param {string} [text] */
 export function loadingState(text = 'Loading…') {
@@ -23,7 +23,7 @@ export function emptyState(title, hint = nothing) {
  */
 export function errorState(error, retry) {
   const details = error instanceof ApiError ? error : undefined;
-  const enterKey = async () => (await askForKey()) && location.reload();
+  const enterKey = async () => (await askForKey(details?.status === 401)) && location.reload();
   const needsKey = details?.status === 401 || details?.status === 403;
   return html`
     <div class="notice critical row" role="alert">
@@ -31,7 +31,7 @@ export function errorState(error, retry) {
         <strong>${error instanceof Error ? error.message : String(error)}</strong>
         ${details?.suggestion ? html`<div>${details.suggestion}</div>` : nothing}
       </div>
-      ${needsKey ? html`<button @click=${enterKey}>Enter a key</button>` : nothing}
+      ${needsKey ? html`<button @click=${enterKey}>${offersSignIn() ? 'Sign in' : 'Enter a key'}</button>` : nothing}
       ${retry && !needsKey ? html`<button @click=${retry}>Retry</button>` : nothing}
     </div>
   `;

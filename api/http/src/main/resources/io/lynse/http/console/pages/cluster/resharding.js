@@ -1,5 +1,6 @@
 // Reshardings: the running ones, the suggested ones, and the commands that start, cancel and finish them.
 import { html, nothing } from '../../vendor/lit-html.js';
+import { hasRole } from '../../lib/access.js';
 import { get, post } from '../../lib/api.js';
 import { formatCount } from '../../lib/format.js';
 import { badge } from '../../lib/states.js';
@@ -14,7 +15,8 @@ import { badge } from '../../lib/states.js';
  * @returns {Promise<Resharding[]>}
  */
 export async function loadProgress(status, signal) {
-  return status?.reshardings?.length ? (await get('/cluster/reshard', {}, signal)).params.reshardings : [];
+  // The role `monitor` may not call this route, and each refusal would add an audit record.
+  return status?.reshardings?.length && hasRole('read') ? (await get('/cluster/reshard', {}, signal)).params.reshardings : [];
 }
 
 /**

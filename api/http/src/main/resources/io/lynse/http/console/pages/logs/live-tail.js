@@ -2,6 +2,7 @@ import { html, nothing, render } from '../../vendor/lit-html.js';
 import { send } from '../../lib/api.js';
 import { formatCount } from '../../lib/format.js';
 import { parseJson } from '../../lib/json.js';
+import { currentKey } from '../../lib/key.js';
 import { badge, emptyState, errorState } from '../../lib/states.js';
 import { readEventStream } from './event-stream.js';
 import { EventTable } from './event-table.js';
@@ -27,6 +28,8 @@ export class LiveTail {
   element = document.createElement('div');
   /** @type {string[]} The JSON of the events that are not rendered yet, oldest first. */
   #pending = [];
+  /** @type {string[]} The JSON of the newest events, whether rendered or not. */
+  #newest = [];
   #received = 0;
   #receivedAtPause = 0;
   #paused = false;
@@ -51,19 +54,35 @@ export class LiveTail {
     this.#read(search);
   }
 
-  /** @param {import('./requests.js').Search} search */
-  async #read({ query, signal }) {
+  /**
+   * The server ends a tail when its token expires, so the tail reconnects with each renewed token. The stored events of
+   * the new connection fill the gap.
+   * @param {import('./requests.js').Search} search
+   */
+  async #read(search) {
+    const renewed = new AbortController();
+    const signal = AbortSignal.any([search.signal, renewed.signal]);
+    let repeated = [...this.#newest];
     try {
-      const response = await send('/api/v1/tail', { params: { q: query, count: STORED_EVENTS, timezone: timeZone() }, signal });
+      const params = { q: search.query, count: STORED_EVENTS, timezone: timeZone() };
+      const response = await send('/api/v1/tail', { params, signal });
       this.#status = 'Live';
       this.#requestFrame();
-      await readEventStream(response, (name, data) => this.#receive(name, data)).catch(() => {});
+      const key = currentKey();
+      addEventListener('sessionchange', () => key !== currentKey() && renewed.abort(), { signal });
+      await readEventStream(response, (name, data) => {
+        if (name === 'catchup_done') repeated = [];
+        const position = repeated.indexOf(data);
+        if (position < 0) this.#receive(name, data);
+        else repeated.splice(position, 1);
+      }).catch(() => {});
+      if (this.#status === 'Live' && renewed.signal.aborted) return void this.#read(search);
       if (this.#status === 'Live') this.#failure = 'The connection to the server was lost.';
     } catch (error) {
       this.#failure = error;
     }
     this.#status = 'Ended';
-    if (!signal.aborted) this.#requestFrame();
+    if (!search.signal.aborted) this.#requestFrame();
   }
 
   /**
@@ -74,6 +93,7 @@ export class LiveTail {
     if (name === 'result') {
       this.#received++;
       if (this.#pending.push(data) > ROWS_MAX) this.#pending.shift();
+      if (this.#newest.push(data) > ROWS_MAX) this.#newest.shift();
     } else if (name === 'error' || name === 'close') {
       const { error, reason } = parseJson(data);
       this.#status = 'Ended';
