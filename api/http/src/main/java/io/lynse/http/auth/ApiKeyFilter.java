@@ -89,19 +89,12 @@ public final class ApiKeyFilter implements Filter {
         // Another spelling of an internal path must not be open to admin keys.
         RouteMatch normalized = routes.findNormalized(in);
         Access required = normalized.access() == Access.NODE ? Access.NODE : route.access();
-        Authentication authentication;
-        try {
-            authentication = authenticator.authenticate(route, in);
-        } catch (HttpRejection unusable) {
-            authentication = new Authentication(KeyGrant.WRONG_KEY, Revocation.NEVER);
-            if (required != Access.PUBLIC) {
-                refuse(in, out, caller(authentication, required, in), unusable);
-                return;
-            }
-        }
+        Authentication authentication = authenticator.authenticate(route, in);
         Caller caller = caller(authentication, required, in);
         if (!caller.grant().allows(Access.ANY) && required != Access.PUBLIC) {
-            refuseUnknownKey(in, out, caller, authentication.grant().equals(KeyGrant.NO_KEY));
+            HttpRejection unusable = authentication.refusal();
+            if (unusable != null) refuse(in, out, caller, unusable);
+            else refuseUnknownKey(in, out, caller, authentication.grant().equals(KeyGrant.NO_KEY));
             return;
         }
         try {
@@ -157,7 +150,6 @@ public final class ApiKeyFilter implements Filter {
     private void refuse(
             HttpServletRequest in, HttpServletResponse out, Caller caller, HttpRejection refusal)
             throws IOException {
-        // Without a grant, only the reason identifies the credential.
         String reason = caller.grant().allows(Access.ANY) ? null : refusal.reason();
         audit.denied(caller, action(in), refusal.status(), reason);
         if (refusal.status() == 401 && LogErrors.appliesTo(in)) {

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Logs requests as {@code audit} events. Denials are limited per minute, because a caller needs no
- * key to cause them. Callers with and without a valid key have separate limits, so that the latter
- * cannot hide the denials of a valid key.
+ * key to cause them. Known and unknown credentials have separate limits, so that an anonymous
+ * caller cannot hide the denials of a known one.
  */
 public final class AuditLog {
 
@@ -60,15 +60,17 @@ public final class AuditLog {
     }
 
     /**
-     * @param reason why a known credential is unusable, or null
+     * @param reason why the credential is unusable, or null
      */
     void denied(Caller caller, String action, int status, @Nullable String reason) {
         if (level == Level.OFF) return;
-        boolean validKey = status != 401 && caller.grant().allows(Access.ANY);
+        KeyGrant grant = caller.grant();
+        boolean known =
+                reason == null ? status != 401 : !grant.name().equals(KeyGrant.WRONG_KEY.name());
         long suppressed =
-                validKey && level == Level.ALL
+                known && level == Level.ALL && grant.allows(Access.ANY)
                         ? 0
-                        : (validKey ? forbidden : unauthenticated).admit(nanoClock.getAsLong());
+                        : (known ? forbidden : unauthenticated).admit(nanoClock.getAsLong());
         if (suppressed < 0) return;
         LoggingEventBuilder event = event(caller, action, "denied", status);
         if (reason != null) event = event.addKeyValue("reason", reason);

@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * rotates its signing keys.
  */
 public final class Authenticator {
+    /** Names a correctly signed token that grants nothing. */
+    private static final String TOKEN_NAME = "(token)";
+
     private final ApiKeys processKeys;
     private final @Nullable KeysFile file;
     private final VerifiedTokens tokens;
@@ -51,13 +54,23 @@ public final class Authenticator {
         this.clock = clock;
     }
 
-    /** The result of an authentication, which keeps no reference to the request. */
-    record Authentication(KeyGrant grant, Revocation revocation) {}
+    /**
+     * The result of an authentication, which keeps no reference to the request.
+     *
+     * @param refusal why the credential is unusable, such as its expiry, or null. The grant then
+     *     has only the credential's name and subject.
+     */
+    record Authentication(KeyGrant grant, Revocation revocation, @Nullable HttpRejection refusal) {}
+
+    /**
+     * A verified credential.
+     *
+     * @param grant throws {@link HttpRejection} while the credential is unusable
+     */
+    private record Credential(String name, @Nullable Subject subject, Supplier<KeyGrant> grant) {}
 
     /**
      * Returns the grant of a request. That of a missing or unknown key allows only public routes.
-     *
-     * @throws HttpRejection if the credential is known but unusable, such as an expired one
      */
     Authentication authenticate(RouteMatch route, HttpServletRequest request) {
         if (processKeys.own() == null) return irrevocable(KeyGrant.OPEN_SERVER);
@@ -73,11 +86,23 @@ public final class Authenticator {
         } else {
             return irrevocable(KeyGrant.NO_KEY);
         }
-        Supplier<KeyGrant> credential = credential(candidates, route, request);
-        KeyGrant grant = credential.get();
+        Credential credential = null;
+        KeyGrant grant;
+        try {
+            credential = credential(candidates, route, request);
+            if (credential == null) return irrevocable(KeyGrant.WRONG_KEY);
+            grant = credential.grant().get();
+        } catch (HttpRejection unusable) {
+            KeyGrant identity =
+                    credential == null
+                            ? KeyGrant.WRONG_KEY
+                            : KeyGrant.withoutAccess(credential.name(), credential.subject());
+            return new Authentication(identity, Revocation.NEVER, unusable);
+        }
         if (authorization != null && !ForwardedKey.matches(authorization, grant))
             return irrevocable(KeyGrant.WRONG_KEY);
-        return new Authentication(grant, new Revocation(grant, this::reloads, clock, credential));
+        return new Authentication(
+                grant, new Revocation(grant, this::reloads, clock, credential.grant()), null);
     }
 
     /** Returns whether some client may be limited to some data. */
@@ -90,26 +115,31 @@ public final class Authenticator {
     }
 
     private static Authentication irrevocable(KeyGrant grant) {
-        return new Authentication(grant, Revocation.NEVER);
+        return new Authentication(grant, Revocation.NEVER, null);
     }
 
     private long reloads() {
         return file == null ? 0 : file.reloads();
     }
 
-    private Supplier<KeyGrant> credential(
+    private @Nullable Credential credential(
             List<String> candidates, RouteMatch route, HttpServletRequest request) {
         for (String text : candidates) {
-            if (processKeys.accepts(text)) return () -> KeyGrant.PROCESS_KEY;
+            if (processKeys.accepts(text))
+                return new Credential(
+                        KeyGrant.PROCESS_KEY.name(), null, () -> KeyGrant.PROCESS_KEY);
             String hash = NamedKeys.sha256(text);
-            if (findKey(hash) != null) {
+            KeyGrant named = findKey(hash);
+            if (named != null) {
                 List<String> tenants = Collections.list(request.getHeaders(Tenant.HEADER));
-                return () -> grantOfKey(hash, tenants);
+                return new Credential(named.name(), null, () -> grantOfKey(hash, tenants));
             }
             Token token = tokens.verify(text, hash, SeparatePort.of(request));
-            if (token != null) return () -> grantOfToken(token, route);
+            if (token != null)
+                return new Credential(
+                        TOKEN_NAME, token.subject(), () -> grantOfToken(token, route));
         }
-        return () -> KeyGrant.WRONG_KEY;
+        return null;
     }
 
     private @Nullable KeyGrant findKey(String hash) {
@@ -122,7 +152,7 @@ public final class Authenticator {
         if (hasPassed(grant.expiry()))
             throw unauthorized(
                     "The API key '%s' expired at %s. Use another key, or change expires= in the keys file."
-                            .formatted(grant.permissions().getFirst().name(), grant.expiry()));
+                            .formatted(grant.name(), grant.expiry()));
         return grant.gateway() ? Gateway.confine(grant, tenantHeaders) : grant;
     }
 
@@ -160,10 +190,10 @@ public final class Authenticator {
                     token,
                     token.names().isEmpty()
                             ? "the token has no groups. Let the provider add them, in the claim"
-                                  + " that --oidc-groups-claim names"
+                                    + " that --oidc-groups-claim names"
                             : "the keys file has no valid line for any of the token's groups");
         var grant = new KeyGrant(permissions, token.subject(), end, false);
-        if (!KeyScope.canUnite(permissions.stream().map(Permission::scope).toList()))
+        if (!grant.isWithinPatternLimit())
             throw forbidden(
                     token,
                     "the token's groups together have more than 100 patterns of one kind. Use"

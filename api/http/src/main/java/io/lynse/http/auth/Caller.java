@@ -87,7 +87,7 @@ public final class Caller {
 
     /**
      * Returns the name to which the request is charged: that of the key, or of the token's first
-     * group that has the route's role.
+     * group that has the roles that the request needs.
      */
     public static String keyName() {
         return current().charged.name();
@@ -151,10 +151,9 @@ public final class Caller {
         Caller caller = current();
         var needed = EnumSet.of(role);
         needed.addAll(caller.roles);
-        if (caller.grant.first(needed) == null) throw caller.forbidden(role, operation);
+        caller.use(needed, role, operation);
         caller.roles.add(role);
         caller.scope = caller.grant.scope(needed);
-        if (role == Access.ADMIN) caller.marks.markAdminAction();
     }
 
     /**
@@ -162,7 +161,15 @@ public final class Caller {
      * keeps its scope, so the change must check {@link #scope(Access)}.
      */
     public static void requireOnAnyData(Access role, String operation) {
-        if (!has(role)) throw current().forbidden(role, operation);
+        current().use(Set.of(role), role, operation);
+    }
+
+    /** From here on, the audit log names the permission that has the needed roles. */
+    private void use(Set<Access> needed, Access added, String operation) {
+        Permission permission = grant.first(needed);
+        if (permission == null) throw forbidden(added, operation);
+        charged = permission.allowance();
+        if (added == Access.ADMIN) marks.markAdminAction();
     }
 
     /**
@@ -260,7 +267,9 @@ public final class Caller {
         event = event.addKeyValue("key", charged.name()).addKeyValue("address", address);
         Subject subject = grant.subject();
         if (subject == null || subject.id().isEmpty()) return event;
-        return event.addKeyValue(grant.gateway() ? "tenant" : "subject", subject.id());
+        // The text format quotes a value without escaping it.
+        String id = subject.id().replace("\"", "%22");
+        return event.addKeyValue(grant.gateway() ? "tenant" : "subject", id);
     }
 
     /** Names the credential, for an error message. */

@@ -34,7 +34,7 @@ final class Gateway {
                     403,
                     ErrorCodes.FORBIDDEN,
                     "The API key '%s' is a gateway's, so the request needs exactly one %s header that names a tenant."
-                            .formatted(grant.permissions().getFirst().name(), Tenant.HEADER));
+                            .formatted(grant.name(), Tenant.HEADER));
         return grant.limitedToStreams(tenants).withSubject(new Subject(String.join("|", tenants)));
     }
 

@@ -24,7 +24,7 @@ public final class KeyController {
         var data = new LinkedHashMap<String, Object>();
         data.put("name", Caller.keyName());
         data.put("roles", roles());
-        data.put("limited", Caller.scope(Access.PUBLIC).isLimited());
+        data.put("limited", isLimited());
         data.put("has_streams", reaches(KeyScope.Kind.STREAM));
         data.put("has_databases", reaches(KeyScope.Kind.DATABASE));
         KeyGrant grant = Caller.current().grant();
@@ -38,13 +38,21 @@ public final class KeyController {
         return Map.of("data", data);
     }
 
-    /** Lists {@code monitor} only if it adds something to {@code read}. */
+    /** Returns whether the caller's strongest role is limited to some data. */
+    private static boolean isLimited() {
+        for (Access role : List.of(Access.ADMIN, Access.READ, Access.WRITE)) {
+            if (Caller.has(role)) return Caller.scope(role).isLimited();
+        }
+        return false;
+    }
+
+    /** Lists {@code monitor} unless the other roles already show that it is granted. */
     private static List<String> roles() {
         var roles = new ArrayList<String>();
         for (Access role : List.of(Access.READ, Access.WRITE, Access.ADMIN)) {
             if (Caller.has(role)) roles.add(role.label());
         }
-        if (!Caller.scope(Access.MONITOR).isLimited() && Caller.scope(Access.READ).isLimited())
+        if (!Caller.scope(Access.MONITOR).isLimited() && (isLimited() || !Caller.has(Access.READ)))
             roles.add(Access.MONITOR.label());
         return roles;
     }

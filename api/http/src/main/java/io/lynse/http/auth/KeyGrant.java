@@ -33,6 +33,15 @@ record KeyGrant(
     static final KeyGrant NO_KEY = unlimited("(none)", Set.of(Access.PUBLIC));
     static final KeyGrant WRONG_KEY = unlimited("(invalid)", Set.of(Access.PUBLIC));
 
+    /** Any other combination selects the same permissions as one of these, or an unlimited one. */
+    private static final List<Set<Access>> ROLES_OF_REQUESTS =
+            List.of(
+                    Set.of(Access.ANY),
+                    Set.of(Access.READ),
+                    Set.of(Access.WRITE),
+                    Set.of(Access.READ, Access.WRITE),
+                    Set.of(Access.ADMIN));
+
     KeyGrant {
         if (permissions.isEmpty()) throw new IllegalArgumentException("a grant needs a permission");
         permissions = List.copyOf(permissions);
@@ -52,6 +61,20 @@ record KeyGrant(
                 Permission.of(roles, new Allowance(name, KeyScope.UNLIMITED, KeyQuota.NONE)));
     }
 
+    /** Returns the grant of a credential that is known but unusable. */
+    static KeyGrant withoutAccess(String name, @Nullable Subject subject) {
+        return new KeyGrant(
+                List.of(Permission.unlimited(name, Set.of(Access.PUBLIC))),
+                subject,
+                NO_EXPIRY,
+                false);
+    }
+
+    /** Returns the name of the first permission, which is the name of a key. */
+    String name() {
+        return permissions.getFirst().name();
+    }
+
     boolean allows(Access role) {
         return first(Set.of(role)) != null;
     }
@@ -66,12 +89,21 @@ record KeyGrant(
 
     /** Returns the data that a request reaches if it needs all the roles. */
     KeyScope scope(Set<Access> roles) {
+        KeyScope scope = KeyScope.union(scopes(roles));
+        return isToken() ? scope.asScopeOfToken() : scope;
+    }
+
+    /** Returns whether {@link #scope} can unite the permissions for every request. */
+    boolean isWithinPatternLimit() {
+        return ROLES_OF_REQUESTS.stream().allMatch(roles -> KeyScope.canUnite(scopes(roles)));
+    }
+
+    private List<KeyScope> scopes(Set<Access> roles) {
         var scopes = new ArrayList<KeyScope>(permissions.size());
         for (Permission permission : permissions) {
             if (permission.roles().containsAll(roles)) scopes.add(permission.scopeFor(roles));
         }
-        KeyScope scope = KeyScope.union(scopes);
-        return isToken() ? scope.asScopeOfToken() : scope;
+        return scopes;
     }
 
     boolean isToken() {

@@ -90,7 +90,7 @@ record KeyLine(KeyGrant grant, @Nullable String hash, @Nullable String group) {
     }
 
     String name() {
-        return grant.permissions().getFirst().name();
+        return grant.name();
     }
 
     /** Nodes of different releases compare a hash of this text, so it must stay the same. */
@@ -131,7 +131,7 @@ record KeyLine(KeyGrant grant, @Nullable String hash, @Nullable String group) {
         if (roles.contains(Access.MONITOR) && (scope.isLimited() || gateway))
             throw new IllegalArgumentException(
                     "the role monitor covers the whole cluster, so it cannot have lists or"
-                        + " gateway");
+                            + " gateway");
         if (gateway && !Set.of(KeyScope.Kind.STREAM).containsAll(scope.limits().keySet()))
             throw new IllegalArgumentException(
                     "a gateway's key reaches only the streams of its tenants, so streams= is the"

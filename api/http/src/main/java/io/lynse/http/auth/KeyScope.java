@@ -111,7 +111,12 @@ public record KeyScope(
 
     /** Returns whether the {@link #union} of these scopes is within the limit of patterns. */
     static boolean canUnite(List<KeyScope> scopes) {
-        return scopes.size() == 1
+        int total = 0;
+        for (KeyScope scope : scopes) {
+            if (!scope.isLimited()) return true;
+            for (NamePatterns names : scope.limits.values()) total += names.patterns().size();
+        }
+        return total <= NamePatterns.PATTERNS_MAX
                 || Stream.of(Kind.values())
                         .allMatch(
                                 kind -> patterns(scopes, kind).size() <= NamePatterns.PATTERNS_MAX);

@@ -1,6 +1,8 @@
 package io.lynse.http.logs;
 
 import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.KeyScope;
+import io.lynse.http.auth.KeyScope.Kind;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.origin.OriginFilter;
 import io.lynse.http.routetable.Access;
@@ -9,6 +11,7 @@ import io.lynse.query.api.DeletionOutcome;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.NamePatterns;
 import io.lynse.query.api.QueryException;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -42,7 +45,12 @@ final class DeleteRoute {
     /** Returns the outcome of a complete deletion or dry run, and otherwise throws. */
     DeletionOutcome run(
             HttpServletRequest request, LogParameters parameters, LogQuery query, boolean dryRun) {
-        Caller.require(Access.ADMIN, "The command delete");
+        // Subsearches must read what they read without delete, so the scope stays that of reads.
+        Caller.requireOnAnyData(Access.ADMIN, "The command delete");
+        KeyScope readable = Caller.scope();
+        KeyScope deletable = Caller.scope(Access.ADMIN);
+        NamePatterns streams = deletable.names(Kind.STREAM);
+        boolean readsMore = !streams.equals(readable.names(Kind.STREAM));
         OriginFilter.refuseFromBrowser(request, "delete", "Run lynse delete-events.");
         parameters.requireStrict(request);
         // The command lynse query sends the default limit with every query.
@@ -54,25 +62,31 @@ final class DeleteRoute {
         }
         return gate.runWrite(
                 deadline -> {
-                    DeletionOutcome outcome =
-                            dryRun
-                                    ? queries.delete(query, null, deadline)
-                                    : deleteAudited(query, deadline);
-                    QueryException failure = outcome.failure();
-                    if (failure != null) throw failure;
-                    return outcome;
+                    if (dryRun || readsMore) {
+                        DeletionOutcome matches = complete(queries.delete(query, null, deadline));
+                        for (String stream : matches.eventsByStream().keySet())
+                            deletable.require(Kind.STREAM, stream);
+                        if (dryRun) return matches;
+                    }
+                    return complete(deleteAudited(streams, query, deadline));
                 });
+    }
+
+    private static DeletionOutcome complete(DeletionOutcome outcome) {
+        QueryException failure = outcome.failure();
+        if (failure != null) throw failure;
+        return outcome;
     }
 
     /**
      * The records have neither the query nor an error message, because these can contain the
      * secret.
      */
-    private DeletionOutcome deleteAudited(LogQuery query, Deadline deadline) {
+    private DeletionOutcome deleteAudited(NamePatterns streams, LogQuery query, Deadline deadline) {
         audit().addKeyValue("outcome", "begun").log("audit");
         DeletionOutcome outcome = null;
         try {
-            outcome = queries.delete(query, target.get(), deadline);
+            outcome = queries.deleteIn(streams, query, target.get(), deadline);
             return outcome;
         } finally {
             LoggingEventBuilder event = audit();

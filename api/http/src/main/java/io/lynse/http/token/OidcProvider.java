@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * The signing keys of the OIDC provider. Thread-safe.
@@ -40,6 +41,7 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
     /** Any client can cause a download, with a token that names an unknown key. */
     private static final Duration DOWNLOAD_INTERVAL_MIN = Duration.ofSeconds(2);
 
+    private static final Duration BAD_SIGNATURE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
     private static final int WAITING_REQUESTS_MAX = 1000;
 
@@ -49,6 +51,7 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
     private volatile Published published;
     private volatile String failure = "";
     private volatile long earliestDownloadNanos = System.nanoTime();
+    private volatile long finishedNanos = System.nanoTime();
 
     @GuardedBy("this")
     private long startedDownloads;
@@ -82,11 +85,30 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
      */
     List<JWK> keys(JWKSelector selector) throws KeySourceException {
         List<JWK> known = selector.select(published.keys());
-        return known.isEmpty() ? awaitKeys(selector) : known;
+        if (!known.isEmpty()) return known;
+        awaitDownload(() -> !selector.select(published.keys()).isEmpty());
+        return selector.select(published.keys());
+    }
+
+    /**
+     * Downloads the keys after a signature has failed, because a provider can replace a key without
+     * a new id. Does nothing after a recent download, so most forged tokens are rejected at once.
+     *
+     * @return whether the keys may have changed
+     */
+    boolean refreshAfterBadSignature() {
+        if (System.nanoTime() - finishedNanos < BAD_SIGNATURE_INTERVAL.toNanos()) return false;
+        Published before = published;
+        try {
+            awaitDownload(() -> false);
+        } catch (KeySourceException unavailable) {
+            return false;
+        }
+        return !published.equals(before);
     }
 
     /** Only a download that starts after the request proves that a key does not exist. */
-    private synchronized List<JWK> awaitKeys(JWKSelector selector) throws KeySourceException {
+    private synchronized void awaitDownload(BooleanSupplier unnecessary) throws KeySourceException {
         if (waitingRequests == WAITING_REQUESTS_MAX)
             throw new KeySourceException("too many requests wait for them");
         long download = startedDownloads + 1;
@@ -94,10 +116,8 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
         waitingRequests++;
         task.wake();
         try {
-            while (true) {
-                List<JWK> found = selector.select(published.keys());
-                if (!found.isEmpty()) return found;
-                if (finishedDownloads >= download && failure.isEmpty()) return found;
+            while (!unnecessary.getAsBoolean()) {
+                if (finishedDownloads >= download && failure.isEmpty()) return;
                 long remainingNanos = endNanos - System.nanoTime();
                 if (finishedDownloads >= download || remainingNanos <= 0)
                     throw new KeySourceException("their download failed; see the server's log");
@@ -129,6 +149,7 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
         } catch (IOException | RuntimeException unusable) {
             recordFailure(String.valueOf(unusable.getMessage()));
         } finally {
+            finishedNanos = System.nanoTime();
             synchronized (this) {
                 finishedDownloads++;
                 notifyAll();
@@ -143,7 +164,7 @@ public final class OidcProvider implements MeterBinder, AutoCloseable {
                     .addKeyValue("known_keys", published.keys().size())
                     .log(
                             "cannot download the keys of the OIDC provider; the known keys stay"
-                                + " valid");
+                                    + " valid");
         }
         failure = reason;
     }

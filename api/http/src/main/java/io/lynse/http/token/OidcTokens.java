@@ -8,6 +8,7 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.BadJWSException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
@@ -51,12 +52,14 @@ public final class OidcTokens implements TokenVerifier {
 
     private static final List<String> NAME_CLAIMS = List.of("preferred_username", "email", "name");
 
+    private final OidcProvider provider;
     private final String issuer;
     private final String audience;
     private final String groupsClaim;
     private final DefaultJWTProcessor<SecurityContext> signatures = new DefaultJWTProcessor<>();
 
     public OidcTokens(OidcSettings settings, OidcProvider provider) {
+        this.provider = provider;
         issuer = Objects.requireNonNull(settings.issuer());
         audience = Objects.requireNonNull(settings.audience());
         groupsClaim = settings.groupsClaim();
@@ -98,7 +101,12 @@ public final class OidcTokens implements TokenVerifier {
 
     private JWTClaimsSet verifySignature(SignedJWT token) {
         try {
-            return signatures.process(token, null);
+            try {
+                return signatures.process(token, null);
+            } catch (BadJWSException badSignature) {
+                if (!provider.refreshAfterBadSignature()) throw badSignature;
+                return signatures.process(token, null);
+            }
         } catch (KeySourceException unavailable) {
             throw new HttpRejection(
                     503,

@@ -79,6 +79,31 @@ class KeyGrantTest {
     }
 
     @Test
+    void theLimitOfPatternsAppliesOnlyToRolesThatAreLimited() {
+        String first = "a read oidc group=a streams=" + patterns("a");
+        String second = "b read oidc group=b streams=" + patterns("b");
+
+        assertThat(token(first, second).isWithinPatternLimit()).isFalse();
+        assertThat(token(first, second, "c admin oidc group=c").isWithinPatternLimit()).isTrue();
+    }
+
+    private static String patterns(String prefix) {
+        return String.join(",", IntStream.range(0, 60).mapToObj(i -> prefix + i).toList());
+    }
+
+    /** The text is that of release 0.6.0, whose nodes compare the result. */
+    @Test
+    void theFingerprintOfAReleasedLineIsUnchanged() {
+        String line = "app admin %s streams=b,a databases=d concurrent_queries=2".formatted(KEY);
+        String released =
+                "app %s databases=d streams=a,b read write admin concurrent_queries=2"
+                        .formatted(NamedKeys.sha256(KEY));
+
+        assertThat(NamedKeys.parse(line).fingerprint())
+                .isEqualTo(NamedKeys.sha256(released).substring(0, 8));
+    }
+
+    @Test
     void aClientNeverGetsTheAccessOfANode() {
         assertThat(KeyGrant.ofRoles("a", Set.of(Access.values())).allows(Access.NODE)).isFalse();
     }

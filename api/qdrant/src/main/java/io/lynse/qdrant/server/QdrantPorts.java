@@ -84,7 +84,7 @@ public class QdrantPorts {
     @ConditionalOnBooleanProperty("lynse.qdrant.jwt-rbac")
     QdrantTokens qdrantTokens(
             QdrantSettings settings, HttpApiSettings http, Environment environment) {
-        boolean hasKey = environment.containsProperty("lynse.http.api-key");
+        boolean hasKey = !environment.getProperty("lynse.http.api-key", "").isEmpty();
         return new QdrantTokens(hasKey ? http.keys() : ApiKeys.NONE, settings.database());
     }
 

@@ -78,6 +78,18 @@ public interface LogQueries {
      */
     DeletionOutcome delete(LogQuery query, @Nullable DeletionTarget target, Deadline deadline);
 
+    /**
+     * Like {@link #delete}, but deletes only in some streams. Subsearches still read all streams of
+     * this view.
+     *
+     * @param streams a subset of this view's streams
+     */
+    DeletionOutcome deleteIn(
+            NamePatterns streams,
+            LogQuery query,
+            @Nullable DeletionTarget target,
+            Deadline deadline);
+
     List<ShardStreams> streams(Deadline deadline);
 
     /** Returns the stored fields of a stream, or of all streams if it is null. */

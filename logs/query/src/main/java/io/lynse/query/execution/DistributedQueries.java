@@ -167,6 +167,15 @@ public final class DistributedQueries implements LogQueries {
     @Override
     public DeletionOutcome delete(
             LogQuery query, @Nullable DeletionTarget target, Deadline deadline) {
+        return deleteIn(visibleStreams.get(), query, target, deadline);
+    }
+
+    @Override
+    public DeletionOutcome deleteIn(
+            NamePatterns streams,
+            LogQuery query,
+            @Nullable DeletionTarget target,
+            Deadline deadline) {
         Delete.requireDeletion(parse(query));
         if (query.allowPartial()) {
             throw new QueryException(
@@ -175,12 +184,11 @@ public final class DistributedQueries implements LogQueries {
                     "Remove it. The available shard groups delete their events in any case.");
         }
         try (var budget = new QueryBudget(memory, deadline)) {
-            List<QueryShard> current = visibleShards().get();
-            QueryRun run = newRun(query, current, budget);
+            QueryRun run = newRun(query, visibleShards().get(), budget);
             ShardRequest.Scope scope =
                     QueryThreads.call(budget, () -> run.prepare(Subquery.MAIN).scope());
             if (target != null) target.requireDeletionSupport(deadline);
-            return new EventDeletion(scope, target, deadline).run(current);
+            return new EventDeletion(scope, target, deadline).run(scopedShards(streams).get());
         }
     }
 

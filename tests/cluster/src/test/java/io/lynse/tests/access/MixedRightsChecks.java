@@ -114,8 +114,8 @@ final class MixedRightsChecks {
                                         Credentials.with(shared, "drop_if_exists", true))
                                 .status())
                 .isEqualTo(403);
-        assertThat(query(member, "from * note=* | delete").json().at("/meta/deleted").asLong(-1))
-                .isZero();
+        assertThat(query(member, "from * note=* | delete").status()).isEqualTo(403);
+        checkSubsearchOfDeletion(member);
         assertThat(query(member, "from shared | outputlookup shared").status()).isEqualTo(403);
         query(member, "from shared | table note | outputlookup own").orFail("outputlookup");
         assertThat(query(member, "| inputlookup own").text()).contains("kept");
@@ -127,6 +127,24 @@ final class MixedRightsChecks {
                 .doesNotContain("changed");
         member.call("/create_database", Map.of("database_name", "own"));
         member.call("/required_collection", Map.of("database_name", "own", "collection_name", "c"));
+    }
+
+    /** The event is kept only if the subsearch reads the stream that the member cannot change. */
+    private static void checkSubsearchOfDeletion(Api member) throws IOException {
+        member.postJson(
+                        "/api/v1/ingest",
+                        """
+                        [{"event": "note=kept kind=a", "index": "own"},
+                         {"event": "note=own kind=keeper", "index": "own"},
+                         {"event": "note=old kind=a", "index": "own"}]\
+                        """)
+                .orFail("ingest");
+        String deletion =
+                "from own NOT [from * | where index=\"shared\" or kind=\"keeper\" | fields note] |"
+                    + " delete";
+
+        assertThat(query(member, deletion).orFail(deletion).json().at("/meta/deleted").asLong(-1))
+                .isOne();
     }
 
     private static ApiResponse query(Api api, String text) throws IOException {

@@ -74,6 +74,11 @@ final class TestProvider implements AutoCloseable {
         key = newKey(UUID.randomUUID().toString());
     }
 
+    /** Replaces the signing key with one that has the same id. */
+    void rotateWithSameId() {
+        key = newKey(key.getKeyID());
+    }
+
     void setDown(boolean down) {
         this.down = down;
     }

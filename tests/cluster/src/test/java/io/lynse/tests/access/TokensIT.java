@@ -131,6 +131,18 @@ class TokensIT {
     }
 
     @Test
+    void aKeyThatIsReplacedUnderItsIdIsFoundAndTheOldOneRejected() throws IOException {
+        String old = provider.token("unseen", "guests");
+        as(provider.token("ann", "guests")).get("/api/v1/key").orFail("old key");
+
+        provider.rotateWithSameId();
+
+        Api renewed = as(provider.token("ann", "guests"));
+        await().until(() -> renewed.get("/api/v1/key").status() == 200);
+        assertThat(as(old).get("/api/v1/key").status()).isEqualTo(401);
+    }
+
+    @Test
     void aTailEndsWhenItsTokenExpires() throws Exception {
         // The leeway is 30 s. A slow machine can need a longer life to open the tail.
         for (long seconds = 2; ; seconds *= 2) {
@@ -292,10 +304,14 @@ class TokensIT {
 
         String caller =
                 "key=(qdrant-token), address=127.0.0.1, subject=billing-job, database=qdrant,"
-                    + " collection=c, outcome=done";
+                        + " collection=c, outcome=done";
         awaitAudit("action=POST /collections/c/points/scroll, " + caller);
         awaitAudit("action=delete_where, " + caller);
-        awaitAudit("action=GET /list_databases", "outcome=denied", "reason=The token expired");
+        awaitAudit(
+                "action=GET /list_databases",
+                "subject=ann",
+                "outcome=denied",
+                "reason=The token expired");
         assertThat(audit).noneMatch(event -> event.contains("eyJ") || event.contains("0123456789"));
     }
 
