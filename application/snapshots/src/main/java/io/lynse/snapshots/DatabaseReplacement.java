@@ -28,7 +28,8 @@ record DatabaseReplacement(
 
     void run(Map<CollectionName, CollectionSource> sources, boolean overwrite) {
         CatalogOperations catalog = backend.catalog();
-        RestoreMarker marker = RestoreMarker.ofDatabase(catalog, database);
+        // The marker must not count against a quota of collections.
+        RestoreMarker marker = RestoreMarker.ofDatabase(unscoped, database);
         if (sources.containsKey(marker.name())) {
             throw SnapshotRoot.invalid(
                     "snapshot_path",

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +25,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -32,14 +35,30 @@ import java.util.stream.Stream;
  * SnapshotStream} as a further file. This class is thread-safe.
  */
 public final class LocalSnapshotFiles implements SnapshotFileStore {
+    static final String DIRECTORY = "collection-snapshots";
+
     private static final String CHECKSUM_FILE = "stream.sha256";
 
     private final Path snapshotRoot;
     private final Path root;
     private final SnapshotService service;
+    private final Function<SnapshotOwner, UnaryOperator<OutputStream>> quotas;
 
     public LocalSnapshotFiles(Path snapshotRoot, SnapshotService service) {
-        this.root = snapshotRoot.toAbsolutePath().normalize().resolve("collection-snapshots");
+        this(snapshotRoot, service, _ -> UnaryOperator.identity());
+    }
+
+    /**
+     * Creates the store.
+     *
+     * @param quotas returns a wrapper for the data files that the current caller writes
+     */
+    public LocalSnapshotFiles(
+            Path snapshotRoot,
+            SnapshotService service,
+            Function<SnapshotOwner, UnaryOperator<OutputStream>> quotas) {
+        this.root = snapshotRoot.toAbsolutePath().normalize().resolve(DIRECTORY);
+        this.quotas = quotas;
         this.snapshotRoot = snapshotRoot;
         this.service = service;
     }
@@ -131,12 +150,13 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
 
     private SnapshotLocation location(CollectionName collection, SnapshotFileName name) {
         Path directory = directory(collection);
+        UnaryOperator<OutputStream> quota = quotas.apply(SnapshotOwner.of(collection));
         return new SnapshotLocation(
                 new SnapshotRoot(root),
                 "snapshot",
                 name.toString(),
                 directory.resolve(name.toString()),
-                new DiskReserve(directory)::guard);
+                file -> quota.apply(new DiskReserve(directory).guard(file)));
     }
 
     @Override
@@ -203,11 +223,16 @@ public final class LocalSnapshotFiles implements SnapshotFileStore {
         }
     }
 
-    /** The hash separates names that differ only in their case or in replaced characters. */
     private Path directory(CollectionName name) {
+        return root.resolveSibling(directoryOf(name));
+    }
+
+    /** The hash separates names that differ only in their case or in replaced characters. */
+    static Path directoryOf(CollectionName name) {
         String key = name.database() + "/" + name.collection();
         byte[] hash = Checksums.sha256().digest(key.getBytes(StandardCharsets.UTF_8));
-        return root.resolve(
+        return Path.of(
+                DIRECTORY,
                 SnapshotFileName.prefix(name.collection())
                         + "-"
                         + HexFormat.of().formatHex(hash, 0, 16));

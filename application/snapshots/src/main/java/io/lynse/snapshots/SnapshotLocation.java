@@ -26,6 +26,11 @@ public record SnapshotLocation(
         this(root, kind, given, path, UnaryOperator.identity());
     }
 
+    /** Returns this location with another wrapper for its data files. */
+    public SnapshotLocation withGuard(UnaryOperator<OutputStream> other) {
+        return new SnapshotLocation(root, kind, given, path, other);
+    }
+
     /** Returns the name of the request field that holds the path. */
     public String field() {
         return kind + "_path";

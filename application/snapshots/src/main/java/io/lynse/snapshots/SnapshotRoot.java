@@ -17,23 +17,38 @@ import java.util.HexFormat;
 
 /** The directory below which all snapshots and exports must lie. It is created on first use. */
 public final class SnapshotRoot {
+    static final String LIMITED_KEYS = "limited-keys";
+
     private final Path root;
+    private final SnapshotOwner owner;
 
     public SnapshotRoot(Path root) {
+        this(root, SnapshotOwner.UNLIMITED_KEYS);
+    }
+
+    private SnapshotRoot(Path root, SnapshotOwner owner) {
         this.root = root.toAbsolutePath().normalize();
+        this.owner = owner;
+    }
+
+    public SnapshotOwner owner() {
+        return owner;
     }
 
     /** Returns the root for the limited keys of a database, which must not reach other files. */
     public SnapshotRoot forLimitedKeys(String database) {
-        return new SnapshotRoot(root.resolve("limited-keys").resolve(Names.database(database)));
+        return new SnapshotRoot(
+                root.resolve(LIMITED_KEYS).resolve(Names.database(database)),
+                SnapshotOwner.of(database));
     }
 
     /** Returns the root for the keys that reach a collection, but not its whole database. */
     public SnapshotRoot forLimitedKeys(CollectionName name) {
-        return new SnapshotRoot(
-                root.resolve("limited-collections")
-                        .resolve(name.database())
-                        .resolve(directoryOf(name.collection())));
+        return new SnapshotRoot(root.resolve(directoryOf(name)), SnapshotOwner.of(name));
+    }
+
+    static Path directoryOf(CollectionName name) {
+        return Path.of("limited-collections", name.database(), directoryOf(name.collection()));
     }
 
     /** A name can be too long for a directory, or have letters that the file system lacks. */

@@ -4,6 +4,7 @@ import io.lynse.backend.Backend;
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.coordinator.app.controller.ForwardFilter;
 import io.lynse.coordinator.peer.Forwarder;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.ServletRoutes;
 import io.lynse.model.request.Deadline;
@@ -11,6 +12,7 @@ import io.lynse.qdrant.server.Deployment;
 import io.lynse.qdrant.server.LeaderServlet;
 import io.lynse.qdrant.server.QdrantPorts;
 
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -28,8 +30,9 @@ import java.util.Optional;
 class CoordinatorQdrant {
 
     @Bean
-    ServletRoutes qdrantLeaderRoute(Backend backend, RouteContext context) {
-        return LeaderServlet.route(backend, context);
+    ServletRoutes qdrantLeaderRoute(
+            @Qualifier("backend") Backend backend, StorageQuotas quotas, RouteContext context) {
+        return LeaderServlet.route(backend, quotas, context);
     }
 
     @Bean

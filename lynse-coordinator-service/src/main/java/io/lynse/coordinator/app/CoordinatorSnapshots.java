@@ -13,6 +13,7 @@ import io.lynse.http.snapshot.SnapshotFiles;
 import io.lynse.http.snapshot.SnapshotPeers;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.model.request.Deadline;
+import io.lynse.snapshots.SnapshotSizes;
 
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -30,8 +31,8 @@ class CoordinatorSnapshots {
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
     @Bean
-    ServletRoutes snapshotFileRoutes(SnapshotFiles files) {
-        return SnapshotFileServlet.routes(files);
+    ServletRoutes snapshotFileRoutes(SnapshotFiles files, SnapshotSizes sizes) {
+        return SnapshotFileServlet.routes(files, sizes);
     }
 
     @Bean

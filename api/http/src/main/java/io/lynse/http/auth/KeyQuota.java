@@ -13,18 +13,21 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The load that a key may put on one process.
+ * The load that a key may put on one process, and the data that it may store in the cluster.
  *
  * @param limits a kind that is absent has no limit
  */
 public record KeyQuota(Map<Kind, Long> limits) {
     public static final KeyQuota NONE = new KeyQuota(Map.of());
 
-    /** A kind of load. */
+    /** A kind of load or of stored data. */
     public enum Kind {
         REQUESTS_PER_SECOND,
         CONCURRENT_QUERIES,
-        INGEST_BYTES_PER_SECOND;
+        INGEST_BYTES_PER_SECOND,
+        STORED_BYTES,
+        MAX_COLLECTIONS,
+        MAX_STREAMS;
 
         /** Returns the name in the keys file and in metrics. */
         public String label() {
@@ -62,7 +65,7 @@ public record KeyQuota(Map<Kind, Long> limits) {
     }
 
     private static long amount(Kind kind, String text) {
-        if (kind != Kind.INGEST_BYTES_PER_SECOND) {
+        if (kind != Kind.INGEST_BYTES_PER_SECOND && kind != Kind.STORED_BYTES) {
             if (text.matches("[1-9][0-9]{0,8}")) return Long.parseLong(text);
             throw new IllegalArgumentException(
                     kind.label() + "= needs a whole number from 1 to 999999999");

@@ -7,6 +7,8 @@ import static io.lynse.http.auth.KeyQuota.Kind.REQUESTS_PER_SECOND;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.net.TokenBucket;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -26,6 +28,7 @@ public final class KeyUsage {
     private final TokenBucket ingestBytes;
     private final TokenBucket freeRequests;
     private volatile KeyQuota latestQuota = KeyQuota.NONE;
+    private volatile @Nullable Allowance allowance;
 
     KeyUsage(String keyName, LongSupplier nanoClock) {
         this.keyName = keyName;
@@ -98,6 +101,21 @@ public final class KeyUsage {
         return latestQuota;
     }
 
+    /** Records the scope and the quotas that a storage quota was last checked with. */
+    public void setAllowance(Allowance latest) {
+        allowance = latest;
+        latestQuota = latest.quota();
+    }
+
+    /** Returns null if this process has checked no storage quota of the key. */
+    public @Nullable Allowance allowance() {
+        return allowance;
+    }
+
+    public void countRefusal(KeyQuota.Kind kind) {
+        refusals.incrementAndGet(kind.ordinal());
+    }
+
     /** Returns the number of requests, including the refused ones. */
     public long requests() {
         return requestsTotal.sum();
@@ -122,7 +140,7 @@ public final class KeyUsage {
     }
 
     private HttpRejection refuse(KeyQuota quota, KeyQuota.Kind kind, Duration retryAfter) {
-        refusals.incrementAndGet(kind.ordinal());
+        countRefusal(kind);
         return quota.refusal(keyName, kind, retryAfter);
     }
 }

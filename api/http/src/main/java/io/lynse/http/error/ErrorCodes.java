@@ -38,6 +38,12 @@ public final class ErrorCodes {
     /// Retry: With another key
     public static final String FORBIDDEN = "forbidden";
 
+    /// 403: The request would exceed a [storage quota](../operations/queries.md#storage-quotas) of
+    /// the API key.
+    ///
+    /// Retry: After freeing space
+    public static final String STORAGE_QUOTA_EXCEEDED = "storage_quota_exceeded";
+
     /// 404: The database, collection or shard group does not exist.
     ///
     /// Retry: No

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.Status;
 import io.lynse.http.error.CancelledQueries;
+import io.lynse.http.error.ErrorCodes;
 
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -72,7 +73,10 @@ public final class GrpcResponses {
     static Status.Code toGrpc(int status, String code) {
         return switch (status) {
             case 401 -> Status.Code.UNAUTHENTICATED;
-            case 403 -> Status.Code.PERMISSION_DENIED;
+            case 403 ->
+                    code.equals(ErrorCodes.STORAGE_QUOTA_EXCEEDED)
+                            ? Status.Code.RESOURCE_EXHAUSTED
+                            : Status.Code.PERMISSION_DENIED;
             case 404 -> Status.Code.NOT_FOUND;
             case 405, 501 -> Status.Code.UNIMPLEMENTED;
             case 408, 504 -> Status.Code.DEADLINE_EXCEEDED;

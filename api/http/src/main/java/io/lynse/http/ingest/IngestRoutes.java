@@ -2,6 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.backend.LogBackend;
 import io.lynse.config.settings.LogApiSettings;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.route.RouteContext;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,12 +18,14 @@ public class IngestRoutes {
     @Bean
     IngestService ingestService(
             ObjectProvider<LogBackend> backend,
+            StorageQuotas quotas,
             LogApiSettings settings,
             ObjectProvider<ActiveLogSettings> active,
             RouteContext routeContext,
             MeterRegistry registry) {
         return new IngestService(
                 backend::getObject,
+                quotas,
                 active.getIfAvailable(() -> ActiveLogSettings.of(settings)),
                 routeContext.requestTimeout(),
                 registry);

@@ -3,6 +3,7 @@ package io.lynse.http.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.scope.ScopedLogBackend;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.IngestProtocol;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 /** Starts the ingest requests of all protocols. */
 public final class IngestService {
     private final Supplier<LogBackend> backend;
+    private final StorageQuotas quotas;
     private final ActiveLogSettings settings;
     private final Duration requestTimeout;
     private final RetryKeys retryKeys = new RetryKeys();
@@ -38,10 +40,12 @@ public final class IngestService {
 
     IngestService(
             Supplier<LogBackend> backend,
+            StorageQuotas quotas,
             ActiveLogSettings settings,
             Duration requestTimeout,
             MeterRegistry registry) {
         this.backend = backend;
+        this.quotas = quotas;
         this.settings = settings;
         this.requestTimeout = requestTimeout;
         for (IngestProtocol protocol : IngestProtocol.values())
@@ -63,7 +67,7 @@ public final class IngestService {
         return new IngestRequest(
                 request,
                 response,
-                ScopedLogBackend.forCaller(backend.get()),
+                ScopedLogBackend.forCaller(backend.get(), quotas),
                 settings,
                 retryKeys,
                 buckets,

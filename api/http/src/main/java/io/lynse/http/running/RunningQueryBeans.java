@@ -1,6 +1,7 @@
 package io.lynse.http.running;
 
 import io.lynse.http.auth.UsageRegistry;
+import io.lynse.http.quota.StorageQuotas;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -24,8 +25,9 @@ public class RunningQueryBeans {
     }
 
     @Bean
-    UsageController usageController(UsageRegistry usage, ObjectProvider<QueryPeers> peers) {
-        return new UsageController(usage, orLocal(peers));
+    UsageController usageController(
+            UsageRegistry usage, StorageQuotas storage, ObjectProvider<QueryPeers> peers) {
+        return new UsageController(usage, storage, orLocal(peers));
     }
 
     private static Supplier<QueryPeers> orLocal(ObjectProvider<QueryPeers> peers) {

@@ -1,11 +1,13 @@
 package io.lynse.http.running;
 
+import io.lynse.http.auth.Allowance;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyUsage;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RoutePolicy;
 import io.lynse.http.routetable.Trait;
@@ -15,6 +17,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,9 +35,11 @@ public final class UsageController {
             Comparator.comparing(row -> row.get("key") + " " + row.get("node"));
 
     private final UsageRegistry registry;
+    private final StorageQuotas storage;
     private final Supplier<QueryPeers> peers;
 
-    UsageController(UsageRegistry registry, Supplier<QueryPeers> peers) {
+    UsageController(UsageRegistry registry, StorageQuotas storage, Supplier<QueryPeers> peers) {
+        this.storage = storage;
         this.registry = registry;
         this.peers = peers;
     }
@@ -79,6 +84,15 @@ public final class UsageController {
         json.put("active_queries", usage.activeQueries());
         json.put("quotas", limits);
         json.put("refused", refused);
+        if (usage.allowance() instanceof Allowance allowance) {
+            StorageQuotas.Report report =
+                    storage.report(new Allowance(key, allowance.scope(), quota));
+            var used = new LinkedHashMap<String, Long>();
+            report.amounts().forEach((kind, amount) -> used.put(kind.label(), amount));
+            json.put("used", used);
+            json.put("used_is_estimate", !report.isComplete());
+            if (report.age() instanceof Duration age) json.put("used_age_seconds", age.toSeconds());
+        }
         return json;
     }
 }

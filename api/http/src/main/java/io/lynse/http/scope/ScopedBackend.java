@@ -10,6 +10,8 @@ import io.lynse.backend.TextOperations;
 import io.lynse.backend.ValueOperations;
 import io.lynse.backend.VectorFieldOperations;
 import io.lynse.backend.WriteOperations;
+import io.lynse.http.quota.StorageQuotas;
+import io.lynse.http.quota.WriteSizes;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
@@ -49,9 +51,12 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Limits a {@link Backend} to the databases and collections of the current caller.
+ * Limits a {@link Backend} to the databases and collections of the current caller, and to its
+ * storage quotas.
  *
  * <p>A new operation does not compile until it has an access rule here or in {@link ScopedCatalog}.
  * The default methods of the interfaces only call checked operations, so they need no rule. An
@@ -69,19 +74,27 @@ public final class ScopedBackend
                 ValueOperations {
     private final Backend all;
     private final ScopedCatalog catalog;
+    private final StorageQuotas quotas;
 
-    private ScopedBackend(Backend all) {
+    private ScopedBackend(Backend all, StorageQuotas quotas) {
+        this.quotas = quotas;
         this.all = all;
-        this.catalog = new ScopedCatalog(all.catalog());
+        this.catalog = new ScopedCatalog(all.catalog(), quotas);
     }
 
-    public static Backend of(Backend all) {
-        var data = new ScopedBackend(all);
+    public static Backend of(Backend all, StorageQuotas quotas) {
+        var data = new ScopedBackend(all, quotas);
         return new Backend(data.catalog, data, data, data, data, data, data, data, data, data);
     }
 
     private CollectionName allowed(CollectionName name) {
         return catalog.allowed(name);
+    }
+
+    /** Checks the name and the quotas, and then runs a write that adds data. */
+    private <T> T store(CollectionName name, LongSupplier bytes, Supplier<T> write) {
+        CollectionName checked = allowed(name);
+        return quotas.write(() -> all.catalog().resolve(checked), bytes, write);
     }
 
     @Override
@@ -91,7 +104,10 @@ public final class ScopedBackend
             @Nullable IdempotencyKey key,
             RequestMemory memory,
             Deadline deadline) {
-        return all.writes().write(allowed(name), batch, key, memory, deadline);
+        return store(
+                name,
+                () -> WriteSizes.of(batch),
+                () -> all.writes().write(name, batch, key, memory, deadline));
     }
 
     @Override
@@ -111,7 +127,10 @@ public final class ScopedBackend
             @Nullable IdempotencyKey key,
             RequestMemory memory,
             Deadline deadline) {
-        return all.writes().change(allowed(name), change, key, memory, deadline);
+        return store(
+                name,
+                () -> WriteSizes.of(change),
+                () -> all.writes().change(name, change, key, memory, deadline));
     }
 
     @Override
@@ -242,7 +261,14 @@ public final class ScopedBackend
             @Nullable IdempotencyKey key,
             RequestMemory memory,
             Deadline deadline) {
-        all.vectorFields().attach(allowed(name), batch, key, memory, deadline);
+        boolean _ =
+                store(
+                        name,
+                        () -> WriteSizes.of(batch),
+                        () -> {
+                            all.vectorFields().attach(name, batch, key, memory, deadline);
+                            return true;
+                        });
     }
 
     @Override
@@ -302,7 +328,14 @@ public final class ScopedBackend
             ByteBuffer content,
             RequestMemory memory,
             Deadline deadline) {
-        all.blobs().writeBlob(allowed(name), key, content, memory, deadline);
+        boolean _ =
+                store(
+                        name,
+                        () -> (long) key.length() + content.remaining(),
+                        () -> {
+                            all.blobs().writeBlob(name, key, content, memory, deadline);
+                            return true;
+                        });
     }
 
     @Override

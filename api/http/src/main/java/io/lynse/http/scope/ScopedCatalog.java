@@ -7,6 +7,7 @@ import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.model.collection.AliasAction;
 import io.lynse.model.collection.AliasChange;
 import io.lynse.model.collection.CollectionDefinition;
@@ -31,7 +32,7 @@ import java.util.TreeMap;
  * <p>An alias is in the scope only if both its own name and its collection are. The check of a name
  * precedes every lookup, so no response shows whether a name outside the scope exists.
  */
-record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
+record ScopedCatalog(CatalogOperations all, StorageQuotas quotas) implements CatalogOperations {
     @Override
     public List<String> listDatabases() {
         return all.listDatabases().stream()
@@ -74,7 +75,10 @@ record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
     @Override
     public CollectionInfo openCollection(
             CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
-        return all.openCollection(allowed(name), spec, dropIfExists, deadline);
+        CollectionName checked = allowed(name);
+        return quotas.create(
+                () -> all.resolve(checked),
+                () -> all.openCollection(name, spec, dropIfExists, deadline));
     }
 
     @Override
@@ -118,7 +122,8 @@ record ScopedCatalog(CatalogOperations all) implements CatalogOperations {
     public CollectionInfo createCollection(
             CollectionName name, CollectionDefinition definition, Deadline deadline) {
         requireSettable(allowed(name), definition.properties().keySet());
-        return all.createCollection(name, definition, deadline);
+        return quotas.create(
+                () -> all.resolve(name), () -> all.createCollection(name, definition, deadline));
     }
 
     @Override

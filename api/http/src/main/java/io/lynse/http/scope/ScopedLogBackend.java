@@ -2,9 +2,13 @@ package io.lynse.http.scope;
 
 import io.lynse.backend.LogBackend;
 import io.lynse.events.model.Ingest;
+import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.http.auth.Allowance;
 import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
@@ -12,22 +16,37 @@ import io.lynse.model.request.IdempotencyKey;
 import io.lynse.query.api.QueryShard;
 
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 
-/** Limits ingest to the streams of one key. Queries have their own scoped view. */
+/**
+ * Limits ingest to the streams and the storage quotas of one key. Queries have their own scoped
+ * view.
+ */
 public final class ScopedLogBackend implements LogBackend {
     private final LogBackend all;
     private final KeyScope scope;
+    private final StorageQuotas quotas;
+    private final List<Allowance> allowances;
 
-    private ScopedLogBackend(LogBackend all, KeyScope scope) {
+    private ScopedLogBackend(
+            LogBackend all, KeyScope scope, StorageQuotas quotas, List<Allowance> allowances) {
         this.all = all;
         this.scope = scope;
+        this.quotas = quotas;
+        this.allowances = allowances;
     }
 
-    /** Returns the backend of the current caller, which keeps its scope on any thread. */
-    public static LogBackend forCaller(LogBackend all) {
+    /** Returns the backend of the current caller, which keeps its limits on any thread. */
+    public static LogBackend forCaller(LogBackend all, StorageQuotas quotas) {
         KeyScope scope = Caller.scope();
-        return scope.isLimited() ? new ScopedLogBackend(all, scope) : all;
+        List<Allowance> allowances =
+                StorageQuotas.allowancesWith(KeyQuota.Kind.STORED_BYTES, KeyQuota.Kind.MAX_STREAMS);
+        return scope.isLimited() || !allowances.isEmpty()
+                ? new ScopedLogBackend(all, scope, quotas, allowances)
+                : all;
     }
 
     @Override
@@ -62,15 +81,36 @@ public final class ScopedLogBackend implements LogBackend {
 
     @Override
     public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+        if (allowances.isEmpty()) return store(ingest, Map.of(), memory, deadline);
+        var bytes = new LinkedHashMap<String, Long>();
+        for (IngestPart part : ingest.parts()) {
+            for (IngestPart.StreamEvents events : part.streams()) {
+                if (scope.allows(KeyScope.Kind.STREAM, events.stream()))
+                    bytes.merge(events.stream(), (long) events.batch().remaining(), Long::sum);
+            }
+        }
+        return quotas.ingest(
+                allowances, bytes, overQuota -> store(ingest, overQuota, memory, deadline));
+    }
+
+    private IngestReport store(
+            Ingest ingest, Map<String, String> overQuota, RequestMemory memory, Deadline deadline) {
+        IdempotencyKey scoped = scope.isLimited() ? inScope(ingest.key()) : ingest.key();
+        // A retry that may store more streams must not count as a duplicate of this attempt.
+        IdempotencyKey key =
+                overQuota.isEmpty()
+                        ? scoped
+                        : derive(scoped, "without " + new TreeSet<>(overQuota.keySet()));
         return IngestReport.storeAllowed(
                 ingest,
-                stream -> scope.refusal(KeyScope.Kind.STREAM, stream),
+                stream ->
+                        overQuota.getOrDefault(stream, scope.refusal(KeyScope.Kind.STREAM, stream)),
                 parts ->
                         all.ingest(
                                 new Ingest(
                                         parts,
                                         ingest.arrivalMillis(),
-                                        inScope(ingest.key()),
+                                        key,
                                         ingest.digest(),
                                         ingest.partial(),
                                         ingest.rotatable()),
@@ -83,7 +123,10 @@ public final class ScopedLogBackend implements LogBackend {
      * of another.
      */
     private IdempotencyKey inScope(IdempotencyKey key) {
-        byte[] hash = key.streamWriteId("scope " + scope.names(KeyScope.Kind.STREAM).text());
-        return new IdempotencyKey(HexFormat.of().formatHex(hash));
+        return derive(key, "scope " + scope.names(KeyScope.Kind.STREAM).text());
+    }
+
+    private static IdempotencyKey derive(IdempotencyKey key, String suffix) {
+        return new IdempotencyKey(HexFormat.of().formatHex(key.streamWriteId(suffix)));
     }
 }

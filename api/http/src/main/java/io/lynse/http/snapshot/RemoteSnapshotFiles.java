@@ -6,6 +6,7 @@ import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.SnapshotFile;
 import io.lynse.snapshots.SnapshotFileName;
 import io.lynse.snapshots.SnapshotFileStore;
+import io.lynse.snapshots.SnapshotSizes;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -44,6 +45,11 @@ record RemoteSnapshotFiles(SnapshotPeers peers, String address) implements Snaps
                 .valueStream()
                 .map(path -> path.asString() + " on " + address)
                 .toList();
+    }
+
+    List<SnapshotSizes.Directory> sizes() {
+        byte[] json = body(peers.post(address, SnapshotCalls.FILES + "?operation=sizes"));
+        return List.of(JsonMapper.shared().readValue(json, SnapshotSizes.Directory[].class));
     }
 
     private HttpResponse<byte[]> post(String operation, CollectionName collection, String more) {

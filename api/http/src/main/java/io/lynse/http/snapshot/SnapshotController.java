@@ -3,6 +3,7 @@ package io.lynse.http.snapshot;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.route.Destructive;
 import io.lynse.http.route.Envelope;
 import io.lynse.http.route.RouteContext;
@@ -27,8 +28,14 @@ final class SnapshotController {
     private final RouteContext context;
     private final SnapshotRoot root;
     private final SnapshotService service;
+    private final StorageQuotas quotas;
 
-    SnapshotController(RouteContext context, SnapshotRoot root, SnapshotService service) {
+    SnapshotController(
+            RouteContext context,
+            SnapshotRoot root,
+            SnapshotService service,
+            StorageQuotas quotas) {
+        this.quotas = quotas;
         this.context = context;
         this.root = root;
         this.service = service;
@@ -41,7 +48,7 @@ final class SnapshotController {
     Envelope snapshotCollection(JsonObject body) {
         CollectionName name = body.collection();
         SnapshotLocation target = root(name).locate("snapshot", body.text("snapshot_path"));
-        service.snapshotCollection(name, target);
+        service.snapshotCollection(name, withinQuota(target));
         context.audit("snapshot_collection", name.database(), name.collection());
         return Envelope.of(name).with(target.field(), target.given());
     }
@@ -66,7 +73,7 @@ final class SnapshotController {
     Envelope exportCollection(JsonObject body) {
         CollectionName name = body.collection();
         SnapshotLocation target = root(name).locate("export", body.text("export_path"));
-        service.exportCollection(name, target);
+        service.exportCollection(name, withinQuota(target));
         context.audit("export_collection", name.database(), name.collection());
         return Envelope.of(name).with(target.field(), target.given());
     }
@@ -92,7 +99,7 @@ final class SnapshotController {
         String name = body.database();
         SnapshotLocation target = root(name).locate("snapshot", body.text("snapshot_path"));
         List<String> omitted = service.omittedAliases(name);
-        service.snapshotDatabase(name, target);
+        service.snapshotDatabase(name, withinQuota(target));
         context.audit("snapshot_database", name, null);
         Envelope envelope = Envelope.ofDatabase(name).with(target.field(), target.given());
         return omitted.isEmpty() ? envelope : envelope.with("omitted_aliases", omitted);
@@ -109,6 +116,10 @@ final class SnapshotController {
         service.restoreDatabase(name, source, body.flag("overwrite", false));
         context.audit("restore_database", name, null);
         return Envelope.ofDatabase(name).with(source.field(), source.given());
+    }
+
+    private SnapshotLocation withinQuota(SnapshotLocation target) {
+        return target.withGuard(quotas.guard(target.root().owner()));
     }
 
     /** A limited key could otherwise restore the snapshot of another database into its own. */

@@ -14,6 +14,7 @@ import io.lynse.model.collection.CollectionName;
 import io.lynse.snapshots.LocalSnapshotFiles;
 import io.lynse.snapshots.SnapshotFileName;
 import io.lynse.snapshots.SnapshotFileStore;
+import io.lynse.snapshots.SnapshotSizes;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -38,11 +39,11 @@ public final class SnapshotFileServlet extends HttpServlet {
     }
 
     /** Returns the routes that every coordinator must have, because any of them can lead. */
-    public static ServletRoutes routes(SnapshotFiles files) {
+    public static ServletRoutes routes(SnapshotFiles files, SnapshotSizes sizes) {
         var routes = new ServletRoutes();
         routes.add(
                 Route.post(SnapshotCalls.FILES, Access.NODE, Trait.EVERY_NODE, Trait.UNAUDITED),
-                new SnapshotFileServlet((query, in) -> access(files.local(), query, in)));
+                new SnapshotFileServlet((query, in) -> access(files.local(), sizes, query, in)));
         routes.add(
                 Route.post(SnapshotCalls.JOBS, Access.NODE, Trait.LEADER_ONLY, Trait.LONG_RUNNING),
                 new SnapshotFileServlet((query, _) -> run(files, query)));
@@ -50,7 +51,12 @@ public final class SnapshotFileServlet extends HttpServlet {
     }
 
     private static byte[] access(
-            LocalSnapshotFiles local, QueryParameters query, HttpServletRequest request) {
+            LocalSnapshotFiles local,
+            SnapshotSizes sizes,
+            QueryParameters query,
+            HttpServletRequest request) {
+        if (query.text("operation").equals("sizes"))
+            return JsonMapper.shared().writeValueAsBytes(ClusterSnapshotMeter.measureLocal(sizes));
         CollectionName collection = collection(query, "collection_name");
         return switch (query.text("operation")) {
             case "list" -> SnapshotCalls.encode(local.list(collection));

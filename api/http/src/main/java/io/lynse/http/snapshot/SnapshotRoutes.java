@@ -1,13 +1,18 @@
 package io.lynse.http.snapshot;
 
 import io.lynse.backend.Backend;
+import io.lynse.backend.status.CollectionInventory;
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.quota.SnapshotMeter;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.route.RouteContext;
+import io.lynse.model.collection.CollectionInfo;
 import io.lynse.snapshots.BackendCalls;
 import io.lynse.snapshots.LocalSnapshotFiles;
 import io.lynse.snapshots.SnapshotRoot;
 import io.lynse.snapshots.SnapshotService;
 import io.lynse.snapshots.SnapshotSettings;
+import io.lynse.snapshots.SnapshotSizes;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -31,16 +36,37 @@ public class SnapshotRoutes {
     SnapshotFiles snapshotFiles(
             SnapshotService service,
             SnapshotSettings settings,
+            StorageQuotas quotas,
             ObjectProvider<SnapshotPeers> peers) {
         return new SnapshotFiles(
-                new LocalSnapshotFiles(settings.root(), service),
+                new LocalSnapshotFiles(settings.root(), service, quotas::guard),
                 peers.getIfAvailable(),
                 settings.memories());
     }
 
     @Bean
     SnapshotController snapshotController(
-            RouteContext routeContext, SnapshotService service, SnapshotSettings settings) {
-        return new SnapshotController(routeContext, new SnapshotRoot(settings.root()), service);
+            RouteContext routeContext,
+            SnapshotService service,
+            SnapshotSettings settings,
+            StorageQuotas quotas) {
+        return new SnapshotController(
+                routeContext, new SnapshotRoot(settings.root()), service, quotas);
+    }
+
+    @Bean
+    SnapshotSizes snapshotSizes(
+            SnapshotSettings settings, ObjectProvider<CollectionInventory> inventory) {
+        return new SnapshotSizes(
+                settings.root(),
+                () ->
+                        inventory.getObject().collections().stream()
+                                .map(CollectionInfo::name)
+                                .toList());
+    }
+
+    @Bean
+    SnapshotMeter snapshotMeter(SnapshotSizes sizes, ObjectProvider<SnapshotPeers> peers) {
+        return new ClusterSnapshotMeter(sizes, peers.getIfAvailable());
     }
 }

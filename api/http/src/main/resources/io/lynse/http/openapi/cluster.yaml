@@ -90,8 +90,12 @@ Status:
         data:
           usage:
             - {key: string, node: string, requests: integer, ingest_bytes: integer, active_queries: integer,
-               quotas: {requests_per_second~: integer, concurrent_queries~: integer, ingest_bytes_per_second~: integer},
-               refused: {requests_per_second: integer, concurrent_queries: integer, ingest_bytes_per_second: integer}}
+               quotas: {requests_per_second~: integer, concurrent_queries~: integer, ingest_bytes_per_second~: integer,
+                        stored_bytes~: integer, max_collections~: integer, max_streams~: integer},
+               refused: {requests_per_second: integer, concurrent_queries: integer, ingest_bytes_per_second: integer,
+                         stored_bytes~: integer, max_collections~: integer, max_streams~: integer},
+               used~: {stored_bytes~: integer, max_collections~: integer, max_streams~: integer},
+               used_is_estimate~: boolean, used_age_seconds~: integer}
           unreachable_nodes: [string]
     GET /api/v1/key:
       summary: Describe the API key or token of the request

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.backend.Backend;
 import io.lynse.backend.InMemoryDatabases;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.quota.ClusterMeter;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.scope.ScopedBackend;
 import io.lynse.model.collection.CollectionName;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +28,14 @@ class ScopedBackendTest {
     @ParameterizedTest
     @ValueSource(strings = {"databases=other", "databases=d collections=other"})
     void everyOperationRefusesACollectionOutsideTheScope(String scope) throws Exception {
-        Backend backend = ScopedBackend.of(new InMemoryDatabases(false).backend());
+        Backend all = new InMemoryDatabases(false).backend();
+        var meter =
+                new ClusterMeter(
+                        all.catalog(), Assertions::fail, Assertions::fail, Assertions::fail);
+        Backend backend =
+                ScopedBackend.of(
+                        all,
+                        new StorageQuotas(meter, new UsageRegistry(new SimpleMeterRegistry())));
         var caller = new Caller(KeyGrant.PROCESS_KEY.withScope(KeyScope.parse(scope)), "test");
         var request = ScopedValue.where(Caller.CURRENT, caller);
         for (RecordComponent part : Backend.class.getRecordComponents()) {

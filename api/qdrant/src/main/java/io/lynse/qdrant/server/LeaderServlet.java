@@ -2,6 +2,7 @@ package io.lynse.qdrant.server;
 
 import io.lynse.backend.Backend;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.quota.StorageQuotas;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
@@ -26,18 +27,21 @@ public final class LeaderServlet extends HttpServlet {
     private final transient RouteContext context;
     private final transient Supplier<QdrantApi> api;
 
-    private LeaderServlet(Backend backend, RouteContext context) {
+    private LeaderServlet(Backend unscoped, StorageQuotas quotas, RouteContext context) {
         this.context = context;
         // The limits of a forwarded key also apply on a leader that has no keys file.
-        this.api = SingletonSupplier.of(() -> new QdrantApi(ScopedBackend.of(backend), context));
+        this.api =
+                SingletonSupplier.of(
+                        () -> new QdrantApi(ScopedBackend.of(unscoped, quotas), context));
     }
 
     /** Returns the route that every coordinator must have, because any of them can lead. */
-    public static ServletRoutes route(Backend backend, RouteContext context) {
+    public static ServletRoutes route(
+            Backend unscoped, StorageQuotas quotas, RouteContext context) {
         var routes = new ServletRoutes();
         routes.add(
                 Route.post(PATH, Access.NODE, Trait.LEADER_ONLY, Trait.BINARY_BODY),
-                new LeaderServlet(backend, context));
+                new LeaderServlet(unscoped, quotas, context));
         return routes;
     }
 

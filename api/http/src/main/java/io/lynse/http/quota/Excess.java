@@ -1,0 +1,31 @@
+package io.lynse.http.quota;
+
+import io.lynse.http.auth.Allowance;
+import io.lynse.http.auth.KeyQuota;
+
+/**
+ * The reason for a refusal.
+ *
+ * @param used the use before the request
+ * @param added what the request would add
+ */
+record Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
+    String message() {
+        String advice =
+                switch (kind) {
+                    case MAX_COLLECTIONS -> "Drop a collection";
+                    case MAX_STREAMS -> "Drop a stream";
+                    default ->
+                            "Drop data, delete snapshots, or delete rows and compact their"
+                                + " collection";
+                };
+        return "The API key '%s' has reached its quota %s=%s: it uses %s, and the request would add %s. %s. Or raise the quota in the keys file."
+                .formatted(
+                        allowance.name(),
+                        kind.label(),
+                        allowance.quota().limit(kind),
+                        used,
+                        added,
+                        advice);
+    }
+}
