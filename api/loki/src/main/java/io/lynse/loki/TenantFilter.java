@@ -1,9 +1,9 @@
 package io.lynse.loki;
 
 import io.lynse.http.auth.Caller;
+import io.lynse.http.auth.Tenant;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.ingest.Tenant;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;

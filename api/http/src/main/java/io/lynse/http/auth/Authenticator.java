@@ -3,7 +3,6 @@ package io.lynse.http.auth;
 import io.lynse.config.settings.ApiKeys;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.routetable.RouteMatch;
 import io.lynse.http.routetable.SeparatePort;
 import io.lynse.http.routetable.Trait;

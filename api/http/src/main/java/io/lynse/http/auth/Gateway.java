@@ -2,7 +2,6 @@ package io.lynse.http.auth;
 
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.RouteMatch;
 

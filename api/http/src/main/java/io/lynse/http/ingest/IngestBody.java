@@ -3,6 +3,7 @@ package io.lynse.http.ingest;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 
+import io.lynse.http.auth.Tenant;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.model.Checksums;
 

@@ -2,6 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyScope;
+import io.lynse.http.auth.Tenant;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
 import io.lynse.ingest.EventOrigin;

@@ -3,12 +3,12 @@ package io.lynse.shippers.loki;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.events.extract.JsonSyntaxException;
+import io.lynse.http.auth.Tenant;
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
 import io.lynse.http.ingest.RequestOrigin;
-import io.lynse.http.ingest.Tenant;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
 import io.lynse.http.routetable.Trait;

@@ -1,4 +1,4 @@
-package io.lynse.http.ingest;
+package io.lynse.http.auth;
 
 import io.lynse.http.error.LogErrors;
 import io.lynse.model.collection.Names;
@@ -32,7 +32,7 @@ public final class Tenant {
     }
 
     /** Like {@link #streams}, for the value of the header. */
-    public static List<String> parse(@Nullable String header) {
+    static List<String> parse(@Nullable String header) {
         if (header == null || header.isEmpty()) return List.of();
         List<String> tenants = Stream.of(header.split("\\|", -1)).distinct().toList();
         if (tenants.equals(List.of(NO_TENANT))) return List.of();
