@@ -256,13 +256,6 @@ public abstract class EventCollector {
         return firstFailure;
     }
 
-    /** Returns whether every event has a time of its own. */
-    protected boolean hasOwnTimes() {
-        return shards.stream()
-                .flatMap(shard -> shard.batches().stream())
-                .allMatch(batch -> batch.withoutTimestamp() == 0);
-    }
-
     protected int shardCount() {
         return shards.size();
     }

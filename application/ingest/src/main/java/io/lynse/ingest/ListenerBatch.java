@@ -66,7 +66,7 @@ public final class ListenerBatch extends EventCollector {
                 admitted
                         ? store(ingest, deadline)
                         : new RateAdmission(buckets, settings.current(), parts, _ -> true)
-                                .store(ingest, whole -> store(whole, deadline));
+                                .storeWhole(ingest, whole -> store(whole, deadline));
         IngestReport.Throttled throttled = report.throttled();
         if (throttled != null) {
             if (pending == null) meters.throttled().increment(accepted());

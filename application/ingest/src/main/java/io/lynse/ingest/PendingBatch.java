@@ -22,7 +22,7 @@ final class PendingBatch {
     private final BitSet withoutTimestamp = new BitSet();
     private final BitSet withoutHost = new BitSet();
 
-    /** The raw length of each event that has an id, by position. */
+    /** The raw length of each event that has an id, by position. Only these can be dropped. */
     private int[] rawLengths = {};
 
     PendingBatch(IngestPart.BatchId id, int firstEvent) {
@@ -50,20 +50,13 @@ final class PendingBatch {
         return withoutTimestamp.cardinality();
     }
 
-    /** Returns the totals without the events at the given positions. */
+    /** Returns the totals without the events at the given positions, which must have ids. */
     Totals totalsWithout(BitSet dropped) {
         return new Totals(
                 events - dropped.cardinality(),
-                dropped.cardinality() == events
-                        ? 0
-                        : rawBytes - dropped.stream().mapToLong(this::rawLength).sum(),
+                rawBytes - dropped.stream().mapToLong(position -> rawLengths[position]).sum(),
                 countWithout(withoutTimestamp, dropped),
                 countWithout(withoutHost, dropped));
-    }
-
-    /** An event with one of the {@link RetryIds} counts with the average length. */
-    private long rawLength(int position) {
-        return position < rawLengths.length ? rawLengths[position] : rawBytes / events;
     }
 
     private static int countWithout(BitSet positions, BitSet dropped) {

@@ -11,7 +11,6 @@ import io.lynse.model.request.IdempotencyKey;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,23 +20,18 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Applies the ingest rates to one attempt of a request. Each stream is admitted or throttled as a
- * whole, and pays only for the events that the attempt has stored. Not thread-safe.
+ * Applies the ingest rates to one attempt of a request. A stream pays only for the events that the
+ * attempt has stored. Not thread-safe.
  */
 public final class RateAdmission {
     /** The events of one stream in the request. */
     private static final class Share {
-        final int position;
-        final boolean writable;
         final @Nullable IngestRate rate;
         long bytes;
         long chargedBytes;
         IngestReport.@Nullable Throttled throttled;
-        boolean storedEarlier;
 
-        Share(int position, boolean writable, @Nullable IngestRate rate) {
-            this.position = position;
-            this.writable = writable;
+        Share(@Nullable IngestRate rate) {
             this.rate = rate;
         }
     }
@@ -63,8 +57,6 @@ public final class RateAdmission {
                     boolean allowed = writable.test(events.stream());
                     share =
                             new Share(
-                                    shares.size(),
-                                    allowed,
                                     allowed
                                             ? settings.ingestRateFor(events.stream()).orElse(null)
                                             : null);
@@ -75,36 +67,50 @@ public final class RateAdmission {
         }
     }
 
-    /** Returns whether the rates can admit one stream of the request and throttle another. */
-    public boolean canSplit() {
-        return shares.size() > 1 && shares.values().stream().anyMatch(share -> share.rate != null);
+    /**
+     * Stores all events, or none if any stream is throttled. A sender that repeats the whole
+     * request would otherwise store the other streams twice.
+     */
+    public IngestReport storeWhole(Ingest ingest, Function<Ingest, IngestReport> store) {
+        return charged(
+                ingest,
+                throttled ->
+                        throttled == null
+                                ? store.apply(ingest)
+                                : IngestReport.storeUndecided(
+                                        ingest,
+                                        _ -> throttled,
+                                        rest -> store.apply(subset(ingest, rest))));
     }
 
-    /** Stores the admitted streams of a first attempt. */
-    public IngestReport store(Ingest ingest, Function<Ingest, IngestReport> store) {
-        return store(ingest, new BitSet(), store);
+    /** Stores the streams that are within their rates, for a sender that retries single events. */
+    public IngestReport storeAdmittedStreams(Ingest ingest, Function<Ingest, IngestReport> store) {
+        return charged(
+                ingest,
+                throttled ->
+                        throttled == null
+                                ? store.apply(ingest)
+                                : IngestReport.storeUndecided(
+                                        ingest,
+                                        events -> shareOf(events).throttled,
+                                        rest -> store.apply(subset(ingest, rest))));
     }
 
     /**
-     * Stores the admitted streams that no earlier attempt has stored.
+     * Charges each stream, and refunds what the write has not stored.
      *
-     * @param storedStreams the positions of the request's streams that are completely stored. This
-     *     method adds those that it stores.
+     * @param write receives the refusal of the first throttled stream, or null
      */
-    public IngestReport store(
-            Ingest ingest, BitSet storedStreams, Function<Ingest, IngestReport> store) {
-        shares.forEach((stream, share) -> admit(stream, share, storedStreams));
+    private IngestReport charged(
+            Ingest ingest, Function<IngestReport.@Nullable Throttled, IngestReport> write) {
+        IngestReport.Throttled first = null;
+        for (Map.Entry<String, Share> each : shares.entrySet()) {
+            admit(each.getKey(), each.getValue());
+            if (first == null) first = each.getValue().throttled;
+        }
         try {
-            IngestReport report =
-                    shares.values().stream()
-                                    .anyMatch(
-                                            share -> share.storedEarlier || share.throttled != null)
-                            ? IngestReport.storeUndecided(
-                                    ingest,
-                                    this::outcomeWithoutWrite,
-                                    rest -> store.apply(subset(ingest, rest)))
-                            : store.apply(ingest);
-            settle(ingest.parts(), report, storedStreams);
+            IngestReport report = write.apply(first);
+            settle(ingest.parts(), report);
             return report;
         } finally {
             shares.forEach(
@@ -114,9 +120,8 @@ public final class RateAdmission {
         }
     }
 
-    private void admit(String stream, Share share, BitSet storedStreams) {
-        share.storedEarlier = share.writable && storedStreams.get(share.position);
-        if (share.rate == null || share.storedEarlier) return;
+    private void admit(String stream, Share share) {
+        if (share.rate == null) return;
         long limit = share.rate.bytesPerSecond();
         Duration delay = buckets.tryCharge(stream, share.bytes, limit);
         if (delay.isZero()) {
@@ -130,14 +135,6 @@ public final class RateAdmission {
                         delay);
     }
 
-    private IngestReport.@Nullable Outcome outcomeWithoutWrite(IngestPart.StreamEvents events) {
-        Share share = shareOf(events);
-        if (!share.storedEarlier) return share.throttled;
-        var all = new BitSet();
-        all.set(0, events.count());
-        return new IngestReport.Stored(new SkippedEvents(all, new BitSet()));
-    }
-
     /**
      * A subset gets a key of its own. Under the request's key, its cached result would acknowledge
      * the other streams to a retry.
@@ -148,9 +145,7 @@ public final class RateAdmission {
     }
 
     /** Leaves in each share the charge for the events that were not newly stored. */
-    private void settle(List<IngestPart> parts, IngestReport report, BitSet storedStreams) {
-        var complete = new BitSet();
-        complete.set(0, shares.size());
+    private void settle(List<IngestPart> parts, IngestReport report) {
         for (IngestPart part : parts) {
             for (int i = 0; i < part.streams().size(); i++) {
                 IngestPart.StreamEvents events = part.streams().get(i);
@@ -159,12 +154,9 @@ public final class RateAdmission {
                         instanceof IngestReport.Stored(SkippedEvents skipped)) {
                     long added = events.count() - skipped.repeated().cardinality();
                     share.chargedBytes -= events.batch().remaining() * added / events.count();
-                } else {
-                    complete.clear(share.position);
                 }
             }
         }
-        storedStreams.or(complete);
     }
 
     private Share shareOf(IngestPart.StreamEvents events) {

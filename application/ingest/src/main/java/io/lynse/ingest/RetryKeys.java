@@ -5,7 +5,6 @@ import io.lynse.model.request.IdempotencyKey;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 
 /**
@@ -18,28 +17,18 @@ public final class RetryKeys {
     static final int REQUESTS_MAX = 10_000;
     static final Duration LIFETIME = Duration.ofMinutes(15);
 
-    /**
-     * What the retry of a request needs.
-     *
-     * @param storedStreams the positions of the streams that {@link RateAdmission} has stored, or
-     *     null if the request is not stored stream by stream
-     */
-    public record Attempt(IdempotencyKey key, @Nullable BitSet storedStreams) {}
-
-    private record FailedAttempt(Attempt attempt, long nanos) {}
+    private record FailedAttempt(IdempotencyKey key, long nanos) {}
 
     private final LinkedHashMap<Long, FailedAttempt> byFingerprint = new LinkedHashMap<>();
 
-    /** Removes and returns the failed attempt of an equal request, or returns null. */
-    public synchronized @Nullable Attempt take(long fingerprint, long nowNanos) {
+    /** Removes and returns the key of an equal request that failed, or returns null. */
+    public synchronized @Nullable IdempotencyKey take(long fingerprint, long nowNanos) {
         FailedAttempt failed = byFingerprint.remove(fingerprint);
-        return failed != null && nowNanos - failed.nanos < LIFETIME.toNanos()
-                ? failed.attempt
-                : null;
+        return failed != null && nowNanos - failed.nanos < LIFETIME.toNanos() ? failed.key : null;
     }
 
-    public synchronized void put(long fingerprint, Attempt attempt, long nowNanos) {
-        byFingerprint.putLast(fingerprint, new FailedAttempt(attempt, nowNanos));
+    public synchronized void put(long fingerprint, IdempotencyKey key, long nowNanos) {
+        byFingerprint.putLast(fingerprint, new FailedAttempt(key, nowNanos));
         if (byFingerprint.size() > REQUESTS_MAX) byFingerprint.pollFirstEntry();
     }
 }

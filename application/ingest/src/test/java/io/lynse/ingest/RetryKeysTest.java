@@ -7,8 +7,7 @@ import io.lynse.model.request.IdempotencyKey;
 import org.junit.jupiter.api.Test;
 
 class RetryKeysTest {
-    private static final RetryKeys.Attempt KEY =
-            new RetryKeys.Attempt(new IdempotencyKey("key"), null);
+    private static final IdempotencyKey KEY = new IdempotencyKey("key");
 
     private final RetryKeys keys = new RetryKeys();
 

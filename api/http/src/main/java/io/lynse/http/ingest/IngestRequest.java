@@ -4,7 +4,6 @@ import io.lynse.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.extract.EpochTimes;
-import io.lynse.events.model.ContentHasher;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
@@ -24,7 +23,6 @@ import io.lynse.ingest.GroupOffset;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.IngestMeters;
 import io.lynse.ingest.RateAdmission;
-import io.lynse.ingest.RetryIds;
 import io.lynse.ingest.RetryKeys;
 import io.lynse.ingest.StreamBuckets;
 import io.lynse.maintenance.retention.ActiveLogSettings;
@@ -40,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -200,26 +197,27 @@ public final class IngestRequest extends EventCollector {
     public IngestReport commitEach(boolean partial) {
         pacer.setDeadline(null);
         List<IngestPart> parts = finishParts();
-        IngestReport report = storeAttempt(parts, partial);
+        var rates = new RateAdmission(buckets, settings.current(), parts, writable);
+        IngestReport report =
+                key != null
+                        ? rates.storeWhole(
+                                new Ingest(
+                                        parts,
+                                        settings.arrivalMillis(),
+                                        key,
+                                        digest(),
+                                        false,
+                                        isRotatable()),
+                                this::store)
+                        : storeWithoutKey(parts, partial, rates);
         countOutcomes(parts, report);
         IngestReport.Throttled throttled = report.throttled();
-        if (throttled != null && !partial && report.failure() == null) throw rejection(throttled);
+        if (throttled != null && !partial && report.failure() == null)
+            throw new HttpRejection(
+                    429, ErrorCodes.QUOTA_EXCEEDED, throttled.reason(), throttled.retryAfter());
         if (lines != null) passOffsets(lines, parts, report.rotation());
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp());
         return report;
-    }
-
-    private HttpRejection rejection(IngestReport.Throttled throttled) {
-        String others =
-                accepted() == 0
-                        ? ""
-                        : " The events of other streams were stored. Send the whole request again,"
-                              + " unchanged.";
-        return new HttpRejection(
-                429,
-                ErrorCodes.QUOTA_EXCEEDED,
-                throttled.reason() + others,
-                throttled.retryAfter());
     }
 
     /** With another routing, a write id would stand for other events. */
@@ -252,79 +250,45 @@ public final class IngestRequest extends EventCollector {
         return new IdempotencyKey(prefix + UUID.randomUUID());
     }
 
-    /** Stores the request, and continues an earlier attempt if this process has seen one fail. */
-    private IngestReport storeAttempt(List<IngestPart> parts, boolean partial) {
-        long digest = key == null ? 0 : digest();
+    private IngestReport storeWithoutKey(
+            List<IngestPart> parts, boolean partial, RateAdmission rates) {
         // With another number of groups or another split, a write id would stand for other events.
-        long fingerprint =
-                (key == null
-                                ? body.fingerprint()
-                                : new ContentHasher().put(key.text()).put(digest).finish().high())
-                        + shardCount();
+        long fingerprint = body.fingerprint() + shardCount();
         for (IngestPart part : parts)
             fingerprint = 31 * (31 * fingerprint + part.shard()) + part.events();
-
-        var rates = new RateAdmission(buckets, settings.current(), parts, writable);
-        RetryKeys.Attempt earlier = retryKeys.take(fingerprint, System.nanoTime());
-        // A sender that retries single items never repeats the streams that were admitted.
-        RetryKeys.Attempt attempt =
-                earlier != null
-                        ? earlier
-                        : new RetryKeys.Attempt(
-                                key != null ? key : generateKey(),
-                                rates.canSplit() && !partial ? new BitSet() : null);
-        BitSet storedStreams = attempt.storedStreams();
+        IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
+        IdempotencyKey generated = earlier != null ? earlier : generateKey();
         var ingest =
                 new Ingest(
-                        storedStreams == null
-                                ? parts
-                                : RetryIds.addTo(
-                                        parts,
-                                        idSeed(attempt.key(), digest, fingerprint),
-                                        memory()),
+                        parts,
                         settings.arrivalMillis(),
-                        attempt.key(),
-                        digest,
-                        partial && key == null,
-                        key != null
-                                ? isRotatable()
-                                : attempt.key().text().startsWith(ROTATABLE_KEY_PREFIX));
-
+                        generated,
+                        0,
+                        partial,
+                        generated.text().startsWith(ROTATABLE_KEY_PREFIX));
         boolean storedInPart = earlier != null;
         try {
             IngestReport report;
-            if (storedStreams != null) {
-                report = rates.store(ingest, storedStreams, each -> store(each, deadline));
-            } else if (earlier == null) {
-                report = rates.store(ingest, each -> store(each, deadline));
+            if (earlier != null) {
+                // The rates have admitted the earlier attempt.
+                report = store(ingest);
+            } else if (partial) {
+                report = rates.storeAdmittedStreams(ingest, this::store);
             } else {
-                // The earlier attempt was admitted whole, and only the same parts are recognized.
-                report = store(ingest, deadline);
+                report = rates.storeWhole(ingest, this::store);
             }
             LynseError failure = report.failure();
-            boolean throttled = report.throttled() != null;
-            boolean inDoubt = failure instanceof LynseError.OutcomeUnknown;
-            if (storedStreams != null) {
-                storedInPart =
-                        (failure != null || throttled)
-                                && (storedInPart || inDoubt || !storedStreams.isEmpty());
-            } else {
-                storedInPart =
-                        key == null && failure != null && !throttled && (storedInPart || inDoubt);
-            }
+            storedInPart =
+                    failure != null
+                            && report.throttled() == null
+                            && (storedInPart || failure instanceof LynseError.OutcomeUnknown);
             return report;
         } finally {
-            if (storedInPart) retryKeys.put(fingerprint, attempt, System.nanoTime());
+            if (storedInPart) retryKeys.put(fingerprint, generated, System.nanoTime());
         }
     }
 
-    /**
-     * Another node can recognize a retry only by the client's key or by the content. Without times
-     * of their own, equal events can be new ones, so the content does not identify them.
-     */
-    private String idSeed(IdempotencyKey attemptKey, long digest, long fingerprint) {
-        return key == null && hasOwnTimes()
-                ? Long.toString(fingerprint)
-                : attemptKey.text() + " " + digest;
+    private IngestReport store(Ingest ingest) {
+        return store(ingest, deadline);
     }
 }

@@ -91,16 +91,12 @@ class IngestRatesIT {
             assertThat(alone.text() + alone.headers().map()).contains(noisy, RATE);
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThat(sender.send(api, "mixed", quiet, noisy).status()).isEqualTo(429);
-                assertThat(streamsWith(api, noisy, "mixed"))
-                        .as("%s", sender)
-                        .containsExactly(quiet);
+                assertThat(streamsWith(api, noisy, "mixed")).as("%s", sender).isEmpty();
             }
+            assertThat(sender.send(api, "own", quiet).status()).isBetween(200, 204);
 
             change(api, noisy, Map.of(RATE, "1gb"));
             assertThat(sender.send(api, "mixed", quiet, noisy).status()).isBetween(200, 204);
-            // The node has now forgotten the request, so it is like a node that never saw it.
-            if (sender != Sender.WITHOUT_TIMES)
-                assertThat(sender.send(api, "mixed", quiet, noisy).status()).isBetween(200, 204);
             assertThat(streamsWith(api, noisy, "mixed"))
                     .as("%s", sender)
                     .containsExactlyInAnyOrder(quiet, noisy);
@@ -111,7 +107,7 @@ class IngestRatesIT {
 
     @ParameterizedTest
     @EnumSource
-    void aRetryAfterTheRateIsRemovedStoresOnlyTheRest(Layout layout, SharedLayouts layouts)
+    void aRetryAfterTheRateIsRemovedStoresEachEventOnce(Layout layout, SharedLayouts layouts)
             throws IOException {
         Api api = layouts.server(layout).api();
         String noisy = "rates-removed";
@@ -128,6 +124,20 @@ class IngestRatesIT {
             assertThat(streamsWith(api, noisy, sender.name()))
                     .containsExactlyInAnyOrder(quiet, noisy);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRateDoesNotMakeAnEqualRequestARetry(Layout layout, SharedLayouts layouts)
+            throws IOException {
+        Api api = layouts.server(layout).api();
+        change(api, "rates-equal*", Map.of(RATE, "1gb"));
+
+        for (int i = 0; i < 2; i++)
+            Sender.HEC.send(api, "tick", "rates-equal-a", "rates-equal-b").orFail("ingest");
+
+        assertThat(streamsWith(api, "rates-equal", "tick")).hasSize(4);
+        change(api, "rates-equal*", Map.of("remove_ingest_rate", true));
     }
 
     @ParameterizedTest

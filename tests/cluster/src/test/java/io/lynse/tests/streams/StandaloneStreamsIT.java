@@ -10,6 +10,7 @@ import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.LogEvent;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
@@ -29,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -208,6 +210,13 @@ class StandaloneStreamsIT {
     void aStreamOverTheLimitCostsNoOtherEvent() throws IOException {
         IntFunction<String> item =
                 n -> "{\"index\":{\"_index\":\"s" + n + "\"}}\n{\"n\":" + n + "}\n";
+        // Before the finalization, the limit is 1,000.
+        try (Server fresh = Server.node(directory)) {
+            fresh.api().call("/create_database", Map.of("database_name", "first"));
+        }
+        for (int level = FormatLevel.TENANTS.number();
+                level <= FormatLevel.CURRENT.number();
+                level++) Files.delete(directory.resolve("finalized-" + level));
         try (Server node = Server.node(directory)) {
             assertThat(
                             statuses(
