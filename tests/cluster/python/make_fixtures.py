@@ -7,7 +7,7 @@ ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
 multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip,
-many-collections.zip or block-summaries.zip. The default is all of them.
+many-collections.zip, block-summaries.zip or many-streams.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -1771,6 +1771,28 @@ def make_block_summaries(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"events": 2 * per_block, "exchanges": queries})
 
 
+def make_many_streams(servers: Servers, archive: Path) -> None:
+    """More streams than the earlier entry types allow, and an ingest rate. Only the log has the streams."""
+    names = ["app", *(f"tenant-{n}" for n in range(1_001))]
+    push = {"streams": [{"stream": {"index": name}, "values": [["1800000000000000000", f"first line of {name}"]]}
+                        for name in names]}
+
+    def record(path: str, key: str) -> Json:
+        return {"path": path, "response": {key: json.loads(send(NODE_PORT, path))["data"][key]}}
+
+    start_log_node(servers, "--retention", "36500d")
+    rate = {"stream": "tenant-*", "ingest_bytes_per_second": "10mb", "confirm": True}
+    wait_until("the rate is set", partial(call, NODE_PORT, "/cluster/set-retention", rate))
+    send(NODE_PORT, "/loki/api/v1/push", push)
+    send(NODE_PORT, "/api/v1/ingest/raw", b"a line without an id", more_headers={"X-Index": "system"})
+    query = urllib.parse.urlencode({"q": "from * | stats count by index | stats count, sum(count)"})
+    exchanges = [record(f"/api/v1/query?{query}", "rows"), record("/api/v1/cluster/retention", "ingest_rates")]
+    require(exchanges[0]["response"]["rows"] == [[len(names) + 1] * 2], "the node has other streams")
+    servers.kill()
+    require(42 in unflushed_entry_types(servers.folder / "node"), "the streams were flushed; run the script again")
+    write_archive(servers.folder, archive, {"events": 2, "push": push, "exchanges": exchanges})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1783,7 +1805,7 @@ def main() -> None:
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster,
               "removals.zip": make_removals, "erasures.zip": make_erasures,
               "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections,
-              "block-summaries.zip": make_block_summaries}
+              "block-summaries.zip": make_block_summaries, "many-streams.zip": make_many_streams}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -103,6 +103,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have summaries of remote blocks. */
     static final List<String> BLOCK_SUMMARY_VERSIONS = List.of("v20");
 
+    /** The format versions that have more than 1,000 streams, and an ingest rate. */
+    static final List<String> MANY_STREAM_VERSIONS = List.of("v21");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

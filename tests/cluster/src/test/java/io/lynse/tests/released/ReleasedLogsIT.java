@@ -144,6 +144,23 @@ class ReleasedLogsIT {
         }
     }
 
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#MANY_STREAM_VERSIONS")
+    void entriesWithAStreamLimitAreReplayedWithTheirContentIds(String version) throws IOException {
+        Fixture fixture = unpackInPlace(version, "many-streams.zip");
+
+        try (Server node = start("node", Map.of())) {
+            assertSameData(fixture, node);
+
+            byte[] push =
+                    fixture.expected().required("push").toString().getBytes(StandardCharsets.UTF_8);
+            Map<String, String> headers = Map.of("Content-Type", "application/json");
+            assertThat(node.api().send("POST", "/loki/api/v1/push", headers, push).status())
+                    .isEqualTo(204);
+            assertSameData(fixture, node);
+        }
+    }
+
     private Fixture unpackInPlace(String version, String archive) throws IOException {
         Fixture fixture = Fixture.unpack(version, archive, tempDir);
         // This file records an inode. With it, the node would treat the directory as a copy.
