@@ -259,7 +259,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The API key {{ $labels.key }} keeps exceeding its quota {{ $labels.quota }}"
-          description: "Its clients receive HTTP 429, and a shipper may fall behind or drop events. Reduce the load, or raise the quota in the keys file."
+          description: "Its requests are refused, and a shipper may fall behind or drop events. Reduce the load or the stored data, or raise the quota in the keys file."
   - name: lynse-keys-and-certificates
     rules:
       - alert: LynseKeysReloadFailed

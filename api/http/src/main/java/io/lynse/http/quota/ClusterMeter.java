@@ -4,11 +4,9 @@ import io.lynse.backend.CatalogOperations;
 import io.lynse.backend.LogBackend;
 import io.lynse.backend.status.CollectionInventory;
 import io.lynse.backend.status.StreamSizes;
-import io.lynse.http.auth.KeyScope;
 import io.lynse.model.collection.CollectionInfo;
 import io.lynse.model.collection.CollectionName;
 import io.lynse.model.request.Deadline;
-import io.lynse.query.source.StreamSummary;
 import io.lynse.snapshots.SnapshotOwner;
 
 import org.slf4j.Logger;
@@ -19,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -35,6 +33,7 @@ public final class ClusterMeter {
     /** A call that times out returns the sizes of the other groups in this time. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
+    private final StreamMeter streams = new StreamMeter(StreamSizes.byQuery());
     private final CatalogOperations catalog;
     private final Supplier<CollectionInventory> inventory;
     private final Supplier<LogBackend> logs;
@@ -57,15 +56,20 @@ public final class ClusterMeter {
     }
 
     /**
-     * Returns the names in a scope that have a collection, or will have one after a load. Needs no
-     * I/O.
+     * Returns the names that have a collection, or will have one after a load. A name can appear
+     * twice. Needs no I/O.
      */
-    Set<CollectionName> collectionsIn(KeyScope scope) {
-        var names = new HashSet<CollectionName>();
+    List<CollectionName> collections() {
+        var names = new ArrayList<CollectionName>();
         catalog.listLoads().forEach(hidden -> names.add(hidden.visible()));
         inventory.get().collections().forEach(info -> names.add(info.name()));
-        names.removeIf(name -> !scope.allows(name));
         return names;
+    }
+
+    boolean exists(CollectionName name) {
+        return !name.isHidden()
+                && catalog.databaseExists(name.database())
+                && catalog.collectionExists(name);
     }
 
     void recordOwner(SnapshotOwner owner) throws IOException {
@@ -78,7 +82,7 @@ public final class ClusterMeter {
         Deadline deadline = Deadline.after(TIMEOUT);
         Deadline wait = Deadline.after(TIMEOUT.plus(GRACE));
         Future<Measurement> rows = start(() -> measureCollections(deadline));
-        Future<Measurement> events = start(() -> measureStreams(deadline));
+        Future<Measurement> events = start(() -> streams.measure(logs.get().shards(), deadline));
         Future<Measurement> files = start(() -> measureSnapshots(deadline));
         return result(rows, StoredItem.Rows.class, wait)
                 .plus(result(events, StoredItem.Events.class, wait))
@@ -119,17 +123,6 @@ public final class ClusterMeter {
         all.forEach(info -> unknown.add(new StoredItem.Rows(info.name())));
         unknown.removeAll(bytes.keySet());
         return new Measurement(bytes, unknown::contains, unknown.isEmpty());
-    }
-
-    private Measurement measureStreams(Deadline deadline) {
-        var bytes = new HashMap<StoredItem, Long>();
-        boolean isComplete = true;
-        for (StreamSummary part : StreamSizes.ofAllGroups(logs.get().shards(), deadline)) {
-            isComplete &= part.bufferedBytes() != StreamSummary.UNKNOWN_BYTES;
-            long size = part.storedBytes() + Math.max(0, part.bufferedBytes());
-            bytes.merge(new StoredItem.Events(part.name()), size, Long::sum);
-        }
-        return new Measurement(bytes, _ -> false, isComplete);
     }
 
     private Measurement measureSnapshots(Deadline deadline) {

@@ -10,22 +10,22 @@ import io.lynse.http.auth.KeyQuota;
  * @param added what the request would add
  */
 record Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
-    String message() {
+    /**
+     * @param showsUse false if the use includes that of tenants whom the caller may not see
+     */
+    String message(boolean showsUse) {
         String advice =
                 switch (kind) {
                     case MAX_COLLECTIONS -> "Drop a collection";
                     case MAX_STREAMS -> "Drop a stream";
                     default ->
                             "Drop data, delete snapshots, or delete rows and compact their"
-                                + " collection";
+                                    + " collection";
                 };
-        return "The API key '%s' has reached its quota %s=%s: it uses %s, and the request would add %s. %s. Or raise the quota in the keys file."
+        String use =
+                showsUse ? ": it uses %s, and the request would add %s".formatted(used, added) : "";
+        return "The API key '%s' has reached its quota %s=%s%s. %s. Or raise the quota in the keys file."
                 .formatted(
-                        allowance.name(),
-                        kind.label(),
-                        allowance.quota().limit(kind),
-                        used,
-                        added,
-                        advice);
+                        allowance.name(), kind.label(), allowance.quota().limit(kind), use, advice);
     }
 }

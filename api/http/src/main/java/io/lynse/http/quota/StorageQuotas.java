@@ -12,6 +12,7 @@ import io.lynse.events.model.IngestReport;
 import io.lynse.http.auth.Allowance;
 import io.lynse.http.auth.Caller;
 import io.lynse.http.auth.KeyQuota;
+import io.lynse.http.auth.KeyScope;
 import io.lynse.http.auth.UsageRegistry;
 import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
@@ -20,6 +21,7 @@ import io.lynse.snapshots.SnapshotOwner;
 import io.lynse.snapshots.SnapshotSizes;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -99,15 +103,19 @@ public final class StorageQuotas {
     }
 
     /** Runs a call that creates a collection if it is missing, unless that would exceed a quota. */
-    public <T> T create(Supplier<CollectionName> collection, Supplier<T> creation) {
+    public <T> T create(
+            Supplier<CollectionName> collection, boolean replaces, Supplier<T> creation) {
         List<Allowance> allowances = allowancesWith(MAX_COLLECTIONS);
         if (allowances.isEmpty()) return creation.get();
         CollectionName name = collection.get();
         allowances.removeIf(allowance -> !allowance.scope().allows(name));
+        allowances.forEach(allowance -> usage.of(allowance.name()).setAllowance(allowance));
+        // Clients open an existing collection before each use, which must not cost a listing.
+        if (!replaces && meter.exists(name)) return creation.get();
         synchronized (creations) {
+            List<CollectionName> all = meter.collections();
             for (Allowance allowance : allowances) {
-                usage.of(allowance.name()).setAllowance(allowance);
-                Set<CollectionName> names = meter.collectionsIn(allowance.scope());
+                Set<CollectionName> names = namesIn(all, allowance.scope());
                 creations.stream().filter(allowance.scope()::allows).forEach(names::add);
                 if (!names.contains(name.visible())
                         && names.size() >= allowance.quota().limit(MAX_COLLECTIONS))
@@ -127,11 +135,13 @@ public final class StorageQuotas {
     /**
      * Runs an ingest, unless it would exceed a quota of bytes.
      *
+     * @param showsUse whether a refusal may state the use of an allowance
      * @param bytes the size of the events, by stream
      * @param store receives the streams that it must refuse, each with the reason
      */
     public IngestReport ingest(
             List<Allowance> allowances,
+            boolean showsUse,
             Map<String, Long> bytes,
             Function<Map<String, String>, IngestReport> store) {
         var write = new LinkedHashMap<StoredItem, Long>();
@@ -140,10 +150,11 @@ public final class StorageQuotas {
         if (decision.overBytes() instanceof Excess excess) {
             count(excess);
             throw new HttpRejection(
-                    429, ErrorCodes.QUOTA_EXCEEDED, excess.message(), INGEST_RETRY_AFTER);
+                    429, ErrorCodes.QUOTA_EXCEEDED, excess.message(showsUse), INGEST_RETRY_AFTER);
         }
         var reasons = new HashMap<String, String>();
-        decision.overStreams().forEach((stream, excess) -> reasons.put(stream, excess.message()));
+        decision.overStreams()
+                .forEach((stream, excess) -> reasons.put(stream, excess.message(showsUse)));
         decision.overStreams().values().stream().distinct().forEach(this::count);
         return runReserved(decision, () -> store.apply(reasons), IngestReport::failure);
     }
@@ -182,8 +193,20 @@ public final class StorageQuotas {
                 };
     }
 
-    /** Returns the use of an allowance. Starts no measurement. */
-    public Report report(Allowance allowance) {
+    private static Set<CollectionName> namesIn(List<CollectionName> all, KeyScope scope) {
+        return all.stream().filter(scope::allows).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /**
+     * Returns a source of the use of allowances, for one request. It lists the collections at most
+     * once, and starts no measurement.
+     */
+    public Function<Allowance, Report> reporter() {
+        Supplier<List<CollectionName>> collections = SingletonSupplier.of(meter::collections);
+        return allowance -> report(allowance, collections);
+    }
+
+    private Report report(Allowance allowance, Supplier<List<CollectionName>> collections) {
         var amounts = new EnumMap<KeyQuota.Kind, Long>(KeyQuota.Kind.class);
         MeasurementSchedule.Run run = schedule.last();
         if (run != null) {
@@ -193,7 +216,9 @@ public final class StorageQuotas {
         }
         try {
             if (allowance.quota().limits().containsKey(MAX_COLLECTIONS))
-                amounts.put(MAX_COLLECTIONS, (long) meter.collectionsIn(allowance.scope()).size());
+                amounts.put(
+                        MAX_COLLECTIONS,
+                        (long) namesIn(collections.get(), allowance.scope()).size());
         } catch (LynseException unavailable) {
             // The node is quarantined, and the count stays absent.
         }
@@ -255,7 +280,7 @@ public final class StorageQuotas {
     /** Clients of the vector APIs would retry a 429 without end. */
     private HttpRejection refuse(Excess excess) {
         count(excess);
-        return new HttpRejection(403, ErrorCodes.STORAGE_QUOTA_EXCEEDED, excess.message());
+        return new HttpRejection(403, ErrorCodes.STORAGE_QUOTA_EXCEEDED, excess.message(true));
     }
 
     private void count(Excess excess) {

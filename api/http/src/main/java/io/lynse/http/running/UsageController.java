@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reports the usage and the quotas of the keys that the {@link Viewer} sees, for each process. */
@@ -60,15 +61,18 @@ public final class UsageController {
         // Two addresses can lead to one process.
         var rows = new TreeSet<>(BY_KEY_AND_NODE);
         rows.addAll(others.values());
+        Function<Allowance, StorageQuotas.Report> reporter = storage.reporter();
         for (var used : registry.used().entrySet()) {
-            if (viewer.sees(used.getKey())) rows.add(toJson(used.getKey(), used.getValue()));
+            if (viewer.sees(used.getKey()))
+                rows.add(toJson(used.getKey(), used.getValue(), reporter));
         }
         return Map.of(
                 "data",
                 Map.of("usage", List.copyOf(rows), "unreachable_nodes", others.unreachable()));
     }
 
-    private Map<String, Object> toJson(String key, KeyUsage usage) {
+    private Map<String, Object> toJson(
+            String key, KeyUsage usage, Function<Allowance, StorageQuotas.Report> reporter) {
         KeyQuota quota = usage.latestQuota();
         var limits = new LinkedHashMap<String, Long>();
         var refused = new LinkedHashMap<String, Long>();
@@ -86,7 +90,7 @@ public final class UsageController {
         json.put("refused", refused);
         if (usage.allowance() instanceof Allowance allowance) {
             StorageQuotas.Report report =
-                    storage.report(new Allowance(key, allowance.scope(), quota));
+                    reporter.apply(new Allowance(key, allowance.scope(), quota));
             var used = new LinkedHashMap<String, Long>();
             report.amounts().forEach((kind, amount) -> used.put(kind.label(), amount));
             json.put("used", used);

@@ -78,6 +78,7 @@ record ScopedCatalog(CatalogOperations all, StorageQuotas quotas) implements Cat
         CollectionName checked = allowed(name);
         return quotas.create(
                 () -> all.resolve(checked),
+                dropIfExists,
                 () -> all.openCollection(name, spec, dropIfExists, deadline));
     }
 
@@ -123,7 +124,9 @@ record ScopedCatalog(CatalogOperations all, StorageQuotas quotas) implements Cat
             CollectionName name, CollectionDefinition definition, Deadline deadline) {
         requireSettable(allowed(name), definition.properties().keySet());
         return quotas.create(
-                () -> all.resolve(name), () -> all.createCollection(name, definition, deadline));
+                () -> all.resolve(name),
+                false,
+                () -> all.createCollection(name, definition, deadline));
     }
 
     @Override

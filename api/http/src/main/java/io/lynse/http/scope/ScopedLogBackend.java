@@ -31,6 +31,9 @@ public final class ScopedLogBackend implements LogBackend {
     private final StorageQuotas quotas;
     private final List<Allowance> allowances;
 
+    /** The allowance of a gateway covers all its tenants. */
+    private final boolean showsUse = !Caller.isGateway();
+
     private ScopedLogBackend(
             LogBackend all, KeyScope scope, StorageQuotas quotas, List<Allowance> allowances) {
         this.all = all;
@@ -90,7 +93,10 @@ public final class ScopedLogBackend implements LogBackend {
             }
         }
         return quotas.ingest(
-                allowances, bytes, overQuota -> store(ingest, overQuota, memory, deadline));
+                allowances,
+                showsUse,
+                bytes,
+                overQuota -> store(ingest, overQuota, memory, deadline));
     }
 
     private IngestReport store(

@@ -1,5 +1,7 @@
 package io.lynse.http.snapshot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.quota.SnapshotMeter;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +38,9 @@ final class ClusterSnapshotMeter implements SnapshotMeter {
     /** At most one call to a coordinator runs at a time, even if the coordinator hangs. */
     private final Map<String, Future<?>> calls = new ConcurrentHashMap<>();
 
+    @GuardedBy("this")
+    private List<SnapshotSizes.Directory> lastOwn = List.of();
+
     ClusterSnapshotMeter(SnapshotSizes local, @Nullable SnapshotPeers peers) {
         this.local = local;
         this.peers = peers;
@@ -42,8 +48,10 @@ final class ClusterSnapshotMeter implements SnapshotMeter {
 
     @Override
     public Sizes measure(Deadline deadline) {
+        List<SnapshotSizes.Directory> own = measureLocal(local);
+        forgetDeleted(own);
         if (peers != null) startCalls(peers);
-        var all = new ArrayList<>(measureLocal(local));
+        var all = new ArrayList<>(own);
         boolean isComplete = true;
         for (Future<?> call : calls.values()) isComplete &= succeeds(call, deadline);
         lastKnown.values().forEach(all::addAll);
@@ -54,6 +62,19 @@ final class ClusterSnapshotMeter implements SnapshotMeter {
         var bytes = new HashMap<SnapshotOwner, Long>();
         byPath.values().forEach(each -> bytes.merge(each.owner(), each.bytes(), Long::sum));
         return new Sizes(bytes, isComplete);
+    }
+
+    /**
+     * On a shared volume, the last report of a coordinator that is down would keep a deleted
+     * directory. A coordinator that has its own directory of that name reports it again.
+     */
+    private synchronized void forgetDeleted(List<SnapshotSizes.Directory> own) {
+        var changed = new HashSet<>(lastOwn);
+        own.forEach(changed::remove);
+        lastOwn = own;
+        if (changed.isEmpty()) return;
+        lastKnown.replaceAll(
+                (_, all) -> all.stream().filter(each -> !changed.contains(each)).toList());
     }
 
     private void startCalls(SnapshotPeers others) {

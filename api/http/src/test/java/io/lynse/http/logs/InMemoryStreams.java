@@ -115,7 +115,7 @@ public final class InMemoryStreams implements LogBackend, QueryShard, EventSourc
             long events = own.stream().mapToLong(EventChunk::size).sum();
             long min = own.stream().mapToLong(EventChunk::minTimeNanos).min().orElseThrow();
             long max = own.stream().mapToLong(EventChunk::maxTimeNanos).max().orElseThrow();
-            return new StreamSummary(name, events, events, 0, 0, 1, 0, min, max, 0);
+            return new StreamSummary(name, events, events, 0, 0, 1, 0, min, max, 0, 100 * events);
         }
 
         @Override

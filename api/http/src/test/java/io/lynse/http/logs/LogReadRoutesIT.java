@@ -430,8 +430,8 @@ class LogReadRoutesIT {
         assertJson(
                 server.get("/indexes").get("indexes"),
                 """
-                [{"name":"main","retention_period":"720h0m0s","replication_factor":1},
-                 {"name":"other","retention_period":"720h0m0s","replication_factor":1}]\
+                [{"name":"main","retention_period":"720h0m0s","replication_factor":1,"stored_bytes":400},
+                 {"name":"other","retention_period":"720h0m0s","replication_factor":1,"stored_bytes":100}]\
                 """);
         assertJson(
                 server.get("/stats").asObject().without("uptime_seconds"),

@@ -48,7 +48,8 @@ class StorageQuotasIT {
                     "counted", "databases=qdrant collections=counted-* max_collections=2",
                     "shop", "databases=shop stored_bytes=1mb max_collections=2",
                     "logs", "streams=logs-* stored_bytes=1mb",
-                    "streams", "streams=streams-* max_streams=2");
+                    "streams", "streams=streams-* max_streams=2",
+                    "proxy", "gateway streams=proxy-* max_streams=1");
 
     private final Random random = new Random(1);
     private EqualNode leader;
@@ -311,6 +312,19 @@ class StorageQuotasIT {
                 "/api/v1/ingest",
                 Map.of("Idempotency-Key", idempotencyKey, "Content-Type", "application/json"),
                 events.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aGatewaysTenantDoesNotSeeTheUseOfOtherTenants() throws IOException {
+        Api gateway = follower.api().withKey(key("proxy"));
+        String path = "/api/v1/ingest/raw";
+        gateway.send("POST", path, Map.of("X-Scope-OrgID", "proxy-a"), new byte[] {'x'})
+                .orFail(path);
+
+        ApiResponse refused =
+                gateway.send("POST", path, Map.of("X-Scope-OrgID", "proxy-b"), new byte[] {'x'});
+
+        assertThat(refused.text()).contains("max_streams=1").doesNotContain("it uses");
     }
 
     private static void assertRefused(ApiResponse response, int status, String quota) {
