@@ -16,7 +16,7 @@ SITE = ROOT / "target/manual-build/html"
 FIRST_RESULTS = {
     "backup": "docs/operations/backup.html",
     "out of memory": "docs/operations/memory.html",
-    "tenant": "docs/guides/filters.html",
+    "tenant": "docs/operations/tenants.html",
     "upgrade": "docs/operations/upgrade.html",
     "--query-max-concurrent": "docs/reference/configuration.html",
 }

@@ -11,7 +11,7 @@ import io.lynse.http.auth.KeyQuota;
  */
 record Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
     /**
-     * @param showsUse false if the use includes that of tenants whom the caller may not see
+     * @param showsUse false if the use includes that of other tenants
      */
     String message(boolean showsUse) {
         String advice =
