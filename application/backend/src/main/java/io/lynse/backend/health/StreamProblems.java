@@ -36,7 +36,7 @@ public final class StreamProblems {
                         String.format(
                                 Locale.ROOT,
                                 "%s has %d log streams, and the limit is %d. Events for new streams"
-                                    + " %s",
+                                        + " %s",
                                 group == null ? "This node" : "Shard group " + group,
                                 streams,
                                 limit.streamsMax(),

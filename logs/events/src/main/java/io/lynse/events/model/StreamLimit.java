@@ -35,7 +35,7 @@ public record StreamLimit(int streamsMax) {
                 String.format(
                         Locale.ROOT,
                         "cannot create the stream %s: a shard group has at most %d streams; write"
-                            + " to an existing stream, or drop unused streams%s",
+                                + " to an existing stream, or drop unused streams%s",
                         stream,
                         streamsMax,
                         equals(ORIGINAL) ? ". " + finalizationAdvice() : ""));
