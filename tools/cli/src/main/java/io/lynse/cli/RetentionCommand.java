@@ -44,7 +44,7 @@ final class RetentionCommand implements Runnable {
             name = "show",
             description =
                     "Shows the retention, each node's setting, the rules and the ingest rates. This"
-                        + " is the default.")
+                            + " is the default.")
     void show() {
         JsonNode data;
         try (LynseClient client = connect()) {
@@ -134,7 +134,7 @@ final class RetentionCommand implements Runnable {
             name = "set-rate",
             description =
                     "Limits the bytes per second that each node accepts for each stream of a"
-                        + " pattern.")
+                            + " pattern.")
     void setRate(
             @Parameters(paramLabel = "PATTERN", description = PATTERN) String pattern,
             @Parameters(paramLabel = "SIZE", description = "such as 200kb") String size) {

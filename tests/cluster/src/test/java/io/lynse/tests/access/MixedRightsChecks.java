@@ -141,7 +141,7 @@ final class MixedRightsChecks {
                 .orFail("ingest");
         String deletion =
                 "from own NOT [from * | where index=\"shared\" or kind=\"keeper\" | fields note] |"
-                    + " delete";
+                        + " delete";
 
         assertThat(query(member, deletion).orFail(deletion).json().at("/meta/deleted").asLong(-1))
                 .isOne();

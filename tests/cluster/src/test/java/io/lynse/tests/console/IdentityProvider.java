@@ -39,7 +39,7 @@ final class IdentityProvider implements AutoCloseable {
         }
         String install =
                 "npm ci --prefer-offline --ignore-scripts --no-audit --no-fund"
-                    + " --no-update-notifier";
+                        + " --no-update-notifier";
         assertThat(run(directory, install.split(" ", -1)).waitFor())
                 .as("exit code of npm ci; see %s", directory)
                 .isZero();

@@ -210,10 +210,10 @@ class OverviewRoutesIT {
                                                     + " \\d{6}")
                                         .containsPattern(
                                                 "lynse_usage_stream_bytes\\{stream=\"sized\"}"
-                                                    + " \\d{5}")
+                                                        + " \\d{5}")
                                         .contains(
                                                 "lynse_usage_stream_bytes{stream=\"(other)\"}"
-                                                    + " 0.0"));
+                                                        + " 0.0"));
     }
 
     private static List<String> names(Api api, String query) throws IOException {
