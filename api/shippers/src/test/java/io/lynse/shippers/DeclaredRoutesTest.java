@@ -123,8 +123,8 @@ class DeclaredRoutesTest {
     }
 
     @Test
-    void aReadKeyMayProbeTheRoutesOfACoordinatorOnAnyService() {
-        assertThat(TABLE.find("GET", "/cluster_info").access()).isEqualTo(Access.READ);
+    void aReadOrMonitorKeyMayProbeTheRoutesOfACoordinatorOnAnyService() {
+        assertThat(TABLE.find("GET", "/cluster_info").access()).isEqualTo(Access.MONITOR);
     }
 
     @Test
