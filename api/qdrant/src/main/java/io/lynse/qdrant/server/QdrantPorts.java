@@ -20,8 +20,8 @@ import io.lynse.qdrant.snapshot.Snapshots;
 import io.lynse.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -81,9 +81,9 @@ public class QdrantPorts {
      * With only a keys file, the settings record has a random key, with which no client can sign.
      */
     @Bean
-    @ConditionalOnBooleanProperty("lynse.qdrant.jwt-rbac")
-    QdrantTokens qdrantTokens(
+    @Nullable QdrantTokens qdrantTokens(
             QdrantSettings settings, HttpApiSettings http, Environment environment) {
+        if (!settings.jwtRbac()) return null;
         boolean hasKey = !environment.getProperty("lynse.http.api-key", "").isEmpty();
         return new QdrantTokens(hasKey ? http.keys() : ApiKeys.NONE, settings.database());
     }
