@@ -16,12 +16,20 @@ import tools.jackson.databind.node.ObjectNode;
  *   <li>Any other mapping lists the properties of an object. A property is required unless its name
  *       ends in {@code ~} or it has a default.
  * </ul>
+ *
+ * <p>Every integer gets the format {@code int64}, because client generators default to 32 bits.
  */
 final class SchemaNotation {
 
     private SchemaNotation() {}
 
     static ObjectNode expand(JsonNode source) {
+        ObjectNode schema = expandStructure(source);
+        boolean isInteger = schema.path("type").asString("").equals("integer");
+        return isInteger ? schema.put("format", "int64") : schema;
+    }
+
+    private static ObjectNode expandStructure(JsonNode source) {
         if (source.isString()) return named(source.asString());
         if (source.isArray()) return ofType("array").set("items", expand(source.required(0)));
         if (!source.has("type") && !source.has("anyOf")) {

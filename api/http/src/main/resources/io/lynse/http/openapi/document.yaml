@@ -41,7 +41,7 @@ schemas:
   CollectionName: {type: string, pattern: '^[^<>:"/\\|?*\x00-\x1F]{1,255}$', description: Cannot be one or two dots. Surrounding whitespace is removed., example: items}
   Id:
     description: The integer 5 and the string "5" are different ids.
-    anyOf: [{type: integer, format: int64, minimum: 0}, {type: string, minLength: 1, maxLength: 32765}]
+    anyOf: [{type: integer, minimum: 0}, {type: string, minLength: 1, maxLength: 32765}]
     example: 1
   Ids: {type: array, items: Id, maxItems: $MAX_BATCH, example: [1]}
   Vector: {type: array, items: number, minItems: 1, maxItems: 16384, example: [1, 0]}

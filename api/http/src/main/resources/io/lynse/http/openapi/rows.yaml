@@ -221,6 +221,7 @@ Search:
 Reads:
   description: Reads include deleted rows that have not been compacted, unless a route says otherwise.
   schemas:
+    FieldsOrId: {anyOf: [object, Id]}
     Triple: {type: array, minItems: 3, maxItems: 3, items: [any], description: "The vectors, the ids and the fields, as three arrays of equal length."}
   shared:
     - &page
@@ -236,7 +237,7 @@ Reads:
     POST /query:
       summary: Read the fields of matching rows
       body: {<<: *page, return_ids_only: *off}
-      params: {result: [{anyOf: [object, Id]}], attachments~: [object], next_cursor~: string|null}
+      params: {result: [FieldsOrId], attachments~: [object], next_cursor~: string|null}
     POST /query_vectors: {summary: Read matching rows with their vectors, body: *page, params: {result: Triple, attachments~: [object], next_cursor~: string|null}}
     POST /read_by_only_id: {summary: Read rows by id, body: {<<: *read, id: {anyOf: [Id, Ids]}}, params: {item: Triple}}
     POST /head: {summary: Read the first rows, body: *ends, params: {head: Triple}}

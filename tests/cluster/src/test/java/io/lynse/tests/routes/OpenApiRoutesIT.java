@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Compares {@code /openapi.json} with the live routes of each kind of service. */
 @ExtendWith(SharedServers.class)
@@ -51,5 +52,24 @@ class OpenApiRoutesIT {
         }
         live.removeIf(route -> route.contains(" /internal/"));
         assertThat(documented).containsExactlyInAnyOrderElementsOf(live);
+    }
+
+    /** Without a format, client generators choose 32 bits, which cannot hold a size of 2 GiB. */
+    @ParameterizedTest
+    @EnumSource
+    void everyIntegerHas64Bits(Layout layout, SharedLayouts layouts) throws IOException {
+        JsonNode document =
+                layouts.server(layout).api().get("/openapi.json").orFail("/openapi.json").json();
+
+        assertThat(integerSchemas(document))
+                .hasSizeGreaterThan(100)
+                .allMatch(schema -> schema.path("format").asString("").equals("int64"));
+    }
+
+    private static Stream<JsonNode> integerSchemas(JsonNode node) {
+        JsonNode type = node.path("type");
+        return type.isString() && type.stringValue().equals("integer")
+                ? Stream.of(node)
+                : node.valueStream().flatMap(OpenApiRoutesIT::integerSchemas);
     }
 }
