@@ -131,3 +131,22 @@ jobs:
         uses: ./.github/actions/keep-logs
         with:
           name: logs of ${{ matrix.area }}
+
+  # The README's first command, on the systems that no other job uses. bin/lynse downloads the JDK if the runner lacks it.
+  demo:
+    name: demo on ${{ matrix.runner }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: bin/lynse demo
+        shell: bash # adds pipefail
+        run: |
+          bin/lynse demo --once | tee "$RUNNER_TEMP/demo.txt"
+          tail -n 1 "$RUNNER_TEMP/demo.txt" | jq --exit-status '.recall_at_10 == 1'
