@@ -1,6 +1,7 @@
 package io.lynse.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -196,6 +197,83 @@ class SearchPlanPageIT {
     }
 
     @Test
+    void everyKindOfVectorHasTheScoresOfQdrantsApi() throws IOException {
+        String path = "/api/v1/qdrant/collections/scores";
+        qdrant(
+                "PUT",
+                path,
+                """
+                {"vectors": {
+                   "cosine": {"size": 2, "distance": "Cosine"},
+                   "<b>ü</b>": {"size": 2, "distance": "Euclid"},
+                   "bytes": {"size": 2, "distance": "Manhattan", "on_disk": true,
+                             "hnsw_config": {"m": 8}, "datatype": "uint8"},
+                   "tokens": {"size": 2, "distance": "Euclid",
+                              "multivector_config": {"comparator": "max_sim"}}},
+                 "sparse_vectors": {"words": {"index": {"on_disk": true}, "modifier": "idf"}}}
+                """);
+        String point =
+                """
+                {"id": %1$d, "vector": {
+                   "cosine": [%1$d, 1], "<b>ü</b>": [%1$d, 2], "bytes": [%1$d, 3],
+                   "tokens": [[%1$d, 0], [0, %1$d]],
+                   "words": {"indices": [0, %1$d], "values": [%1$d, 1]}}}
+                """;
+        var points = IntStream.of(1, 2, 5).mapToObj(point::formatted).toList();
+        qdrant("PUT", path + "/points", "{\"points\": " + points + "}");
+
+        open("#/vectors?collection=qdrant/scores").click("form button", "By vector");
+        for (List<String> search :
+                List.of(
+                        List.of("cosine", "[3, 4]", "Cosine similarity"),
+                        List.of("<b>ü</b>", "[6, 4]", "Euclidean distance"),
+                        List.of("bytes", "[1.9, 300]", "Manhattan distance"),
+                        List.of("tokens", "[[4, 1], [1, 6]]", "MaxSim Euclidean distance"),
+                        List.of(
+                                "words",
+                                "{\"indices\": [0, 2], \"values\": [1, 3]}",
+                                "Dot product with IDF"))) {
+            String query = "{\"using\": \"%s\", \"query\": %s}".formatted(search.toArray());
+            JsonNode expected = qdrant("POST", path + "/points/query", query).at("/result/points");
+            browser.click("#using option", search.get(0))
+                    .type("#input", search.get(1), Keys.ENTER)
+                    .waitForText("#score-name", search.get(2));
+            assertThat(browser.texts(".expand"))
+                    .hasSize(3)
+                    .isEqualTo(expected.findValuesAsString("id"));
+            assertThat(browser.texts(".score"))
+                    .zipSatisfy(
+                            expected.findValues("score"),
+                            (shown, score) ->
+                                    assertThat(Double.parseDouble(shown))
+                                            .isCloseTo(score.asDouble(), withinPercentage(0.001)));
+        }
+        assertThat(browser.script("return document.querySelector('main b')")).isNull();
+    }
+
+    @Test
+    void aSearchByRowWorksAfterAChangeOfTheEmbeddingModel() throws IOException {
+        String path = "/api/v1/qdrant/collections/migrated";
+        qdrant("PUT", path, "{\"vectors\": {\"old\": {\"size\": 1, \"distance\": \"Dot\"}}}");
+        qdrant("PUT", path + "/vectors/new", "{\"dense\": {\"size\": 2, \"distance\": \"Cosine\"}}");
+        qdrant(
+                "PUT",
+                path + "/points",
+                """
+                {"points": [{"id": 1, "vector": {"old": [1], "new": [1, 0]}},
+                            {"id": 2, "vector": {"old": [2], "new": [3, 4]}}]}
+                """);
+        qdrant("DELETE", path + "/vectors/old", "");
+
+        open("#/vectors?collection=qdrant/migrated")
+                .click("a[aria-label='Find similar to 1']")
+                .waitForText("#result-summary", "cosine similarity, higher is nearer");
+        assertThat(browser.texts(".score")).containsExactly("1.00000", "0.600000");
+        browser.click(".expand").waitForText("pre.vector", "[1, 0]");
+        browser.waitForText(".details h3", "Vector new");
+    }
+
+    @Test
     void everyExampleRunsWithAReadKey() {
         openRequestBox();
         var plans = new HashMap<String, String>();
@@ -329,6 +407,12 @@ class SearchPlanPageIT {
 
     private static void put(String path, Map<String, ?> body) throws IOException {
         admin.send("PUT", QDRANT + path, Map.of(), Api.JSON.writeValueAsBytes(body)).orFail(path);
+    }
+
+    private static JsonNode qdrant(String method, String path, String body) throws IOException {
+        ApiResponse response = admin.send(method, path, Map.of(), body.getBytes(UTF_8));
+        response.orFail(path);
+        return Api.JSON.readTree(response.body());
     }
 
     private static JsonNode call(String path, Map<String, ?> body) throws IOException {

@@ -142,6 +142,59 @@ class VectorsPageIT {
     }
 
     @Test
+    void searchesEachNamedVectorWithItsNativeScore() throws IOException {
+        var names = Map.of("database_name", "named", "collection_name", "rows");
+        api.call("/create_database", Map.of("database_name", "named"));
+        api.call("/required_collection", RequestBodies.merge(names, Map.of("dim", 1)));
+        for (var field :
+                List.of(
+                        Map.of("field_name", "image", "dim", 2, "metric", "cosine"),
+                        Map.of("field_name", "tokens", "dim", 2, "multivector", true))) {
+            api.call("/create_vector_field", RequestBodies.merge(names, field));
+        }
+        api.call(
+                "/replace",
+                RequestBodies.merge(
+                        names,
+                        Map.of(
+                                "ids",
+                                List.of("it's", 2, 3),
+                                "vectors",
+                                List.of(List.of(1), List.of(2), List.of(0)),
+                                "attachments",
+                                Api.JSON.readTree(
+                                        """
+                                        [{"named": {"image": [1, 0], "tokens": [[1, 0], [0, 1]]},
+                                          "sparse": {"indices": [4], "values": [2]}},
+                                         {"named": {"image": [0, 1], "tokens": [[3, 4]]}},
+                                         {"no_vector": true}]
+                                        """))));
+
+        browser.open("#/vectors?collection=named/rows&row=it's");
+        waitForScores("Inner product", "2.00000", "1.00000");
+        browser.click("#using option", "image");
+        waitForScores("Cosine distance", "0.00000", "1.00000");
+        browser.click("#using option", "tokens").reload();
+        waitForScores("MaxSim", "7.00000", "2.00000");
+        browser.click(".expand").waitForText("pre.vector", "[[3, 4]]");
+        browser.click("#using option", "sparse");
+        waitForScores("Inner product", "4.00000");
+
+        browser.click("form button", "By vector").type("#input", "1 2", Keys.ENTER);
+        browser.waitForText("#input-problem", "is sparse");
+        browser.click("form button", "Hybrid").type("#input", "word").type("#near", "2", Keys.ENTER);
+        browser.waitForText("#using-problem", "dense vector");
+        browser.click("#using option", "image").click("form button", "Search");
+        waitForIds("2", "\"it's\"");
+
+        // The server returns zeros for a missing main vector, which must not become the query.
+        browser.open("#/vectors?collection=named/rows&row=3");
+        browser.waitForText("#input-problem", "has no vector default");
+        browser.open("#/vectors?collection=named/rows&row=2&using=gone");
+        browser.waitForText("#using-problem", "no vector gone");
+    }
+
+    @Test
     void searchesByMeaningInACollectionThatEmbeds() throws IOException {
         api.call("/create_database", Map.of("database_name", "meaning"));
         api.call(
@@ -277,6 +330,11 @@ class VectorsPageIT {
                             .then(parsed => parsed.error ?? parsed.vector.join(' '));
                         """,
                         text));
+    }
+
+    private void waitForScores(String name, String... scores) {
+        browser.waitForText("#score-name", name)
+                .waitUntil(() -> assertThat(browser.texts(".score")).containsExactly(scores));
     }
 
     private void waitForIds(String... ids) {

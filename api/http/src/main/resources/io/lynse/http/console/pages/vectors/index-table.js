@@ -16,7 +16,7 @@ import { badge } from '../../lib/states.js';
  * @property {number} indexed_rows
  * @property {number} index_bytes
  * @typedef {{indexes: Index[], missing_groups: string[], qdrant_port: number | null}} IndexList
- * @typedef {IndexList & {properties: Record<string, string>}} Description
+ * @typedef {IndexList & {properties: Record<string, string>, spaces: import('./vector-spaces.js').VectorSpace[]}} Description
  */
 
 /** @type {Record<string, string>} in the order of the table */
@@ -48,7 +48,7 @@ const STATES = /** @type {const} */ ({
  * @param {Description} description
  * @param {number | null} rows the live rows of the collection, if they are known
  */
-export function indexTable({ indexes, missing_groups: missing, properties }, rows) {
+export function indexTable({ indexes, missing_groups: missing, spaces }, rows) {
   const order = Object.keys(KINDS);
   const sorted = indexes.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
   return html`
@@ -67,7 +67,7 @@ export function indexTable({ indexes, missing_groups: missing, properties }, row
               <th>Index</th><th>State</th><th>Indexed rows</th><th class="number">Index size</th>
             </tr>
           </thead>
-          <tbody>${sorted.map((index) => indexRow(index, missing.length > 0 ? null : rows, properties))}</tbody>
+          <tbody>${sorted.map((index) => indexRow(index, missing.length > 0 ? null : rows, spaces))}</tbody>
         </table>
       </div>
     </section>
@@ -77,12 +77,12 @@ export function indexTable({ indexes, missing_groups: missing, properties }, row
 /**
  * @param {Index} index
  * @param {number | null} rows
- * @param {Description['properties']} properties
+ * @param {Description['spaces']} spaces
  */
-function indexRow(index, rows, properties) {
+function indexRow(index, rows, spaces) {
   const { kind, name, dim, state, indexed_rows: indexed } = index;
   const about = index.estimated ? html`<span title="Estimated from a sample of the rows">≈ </span>` : nothing;
-  const qdrantName = kind === 'dense' && name === 'default' && properties['qdrant.main'];
+  const qdrantName = spaces.find((space) => space.kind === kind && space.field === name && space.name !== name)?.name;
   const hasIndex = state !== 'exact' && state !== 'on_demand';
   return html`
     <tr>

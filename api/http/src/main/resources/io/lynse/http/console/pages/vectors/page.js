@@ -61,6 +61,7 @@ export function mount(root, route) {
     try {
       current.description = await new RowSource(splitName(current.name)).describe(route.signal);
       current.error = undefined;
+      current.explorer.setDescription(current.description);
     } catch (error) {
       current.error = error;
     }

@@ -1,18 +1,21 @@
 // The form that browses or searches a collection. It shows an error below the input that caused it.
 import { html, nothing, render } from '../../vendor/lit-html.js';
-import { BROWSE_ALL } from './query.js';
+import { BROWSE_ALL, usesChosenVector } from './query.js';
+import { VECTOR_FORMS } from './request.js';
+import { spaceTitle } from './vector-spaces.js';
 
 /**
  * @typedef {import('./query.js').Mode} Mode
  * @typedef {import('./query.js').Query} Query
  * @typedef {import('./request.js').InputProblem} InputProblem
+ * @typedef {import('./vector-spaces.js').VectorSpace} VectorSpace
  */
 
 /** @type {Record<Mode, {title: string, label?: string, placeholder?: string}>} */
 const MODES = {
   browse: { title: 'Browse' },
   row: { title: 'By row', label: 'Row id', placeholder: '7, or "7" for a string id' },
-  vector: { title: 'By vector', label: 'Vector', placeholder: '[0.1, 0.2, 0.3]' },
+  vector: { title: 'By vector', label: 'Query vector' },
   text: { title: 'By text', label: 'Text', placeholder: 'Words to find in the fields' },
   meaning: { title: 'By meaning', label: 'Text', placeholder: 'A question or a description' },
   hybrid: { title: 'Hybrid', label: 'Text', placeholder: 'Words to find in the fields' },
@@ -22,6 +25,8 @@ export class QueryForm {
   element = document.createElement('form');
   #draft = BROWSE_ALL;
   #embeds = false;
+  /** @type {VectorSpace[]} */
+  #spaces = [];
   /**
    * The input of each mode, so that a change of mode loses nothing.
    * @type {Map<Mode, string>}
@@ -46,9 +51,13 @@ export class QueryForm {
     this.#render();
   }
 
-  /** Offers the mode that needs a collection with an `embed_field`. */
-  offerMeaning() {
-    this.#embeds = true;
+  /**
+   * @param {VectorSpace[]} spaces
+   * @param {boolean} embeds whether the collection has an `embed_field`, which a search by meaning needs
+   */
+  offer(spaces, embeds) {
+    this.#spaces = spaces;
+    this.#embeds = embeds;
     this.#render();
   }
 
@@ -67,9 +76,18 @@ export class QueryForm {
     else /** @type {HTMLElement | null} */ (this.element.querySelector('#input'))?.focus();
   }
 
+  /** @param {string} using */
+  #selectVector(using) {
+    this.setQuery({ ...this.#draft, using });
+    const { mode, input } = this.#draft;
+    // A typed vector rarely fits another vector, so the user submits that search.
+    if (mode === 'browse' || (mode === 'row' && input !== '')) this.element.requestSubmit();
+  }
+
   #render() {
-    const { mode } = this.#draft;
-    const { label, placeholder = '' } = MODES[mode];
+    const { mode, using } = this.#draft;
+    const space = using === '' ? this.#spaces[0] : this.#spaces.find(({ key }) => key === using);
+    const { label, placeholder = VECTOR_FORMS[space?.kind ?? 'dense'] } = MODES[mode];
     const nearPlaceholder = this.#embeds ? 'Leave empty to search by the meaning of the text' : '7, or [0.1, 0.2, 0.3]';
     const offered = /** @type {Mode[]} */ (Object.keys(MODES)).filter((name) => name !== 'meaning' || this.#embeds || name === mode);
     render(
@@ -87,14 +105,35 @@ export class QueryForm {
         ${mode === 'hybrid' ? this.#field('near', 'Row id or vector', nearPlaceholder) : nothing}
         ${this.#problemNotice('near')}
         <div class="row options">
+          ${usesChosenVector(mode) ? this.#vectorChoice(space) : nothing}
           ${this.#field('where', 'Filter', "year >= 2025 AND tags CONTAINS 'red'")}
           ${label ? this.#field('k', 'k', '') : nothing}
           <button class="primary" type="submit">${label ? 'Search' : 'Apply'}</button>
         </div>
-        ${this.#problemNotice('where')} ${this.#problemNotice('k')}
+        ${this.#problemNotice('using')} ${this.#problemNotice('where')} ${this.#problemNotice('k')}
       `,
       this.element,
     );
+  }
+
+  /** @param {VectorSpace | undefined} chosen is undefined if the URL names an unknown vector */
+  #vectorChoice(chosen) {
+    const { using } = this.#draft;
+    if (using === '' && this.#spaces.length < 2) return nothing;
+    const invalid = this.#problem?.field === 'using';
+    const options = this.#spaces.map((space) => ({ key: space.key, title: spaceTitle(space) }));
+    if (!chosen) options.unshift({ key: using, title: using });
+    const selected = chosen?.key ?? using;
+    /** @param {{target: HTMLSelectElement}} event */
+    const choose = ({ target }) => this.#selectVector(target.value);
+    return html`
+      <label class="field using">
+        Vector
+        <select id="using" aria-invalid=${invalid} aria-describedby=${invalid ? 'using-problem' : nothing} @change=${choose}>
+          ${options.map(({ key, title }) => html`<option value=${key} .selected=${key === selected}>${title}</option>`)}
+        </select>
+      </label>
+    `;
   }
 
   /**

@@ -7,16 +7,25 @@
  * @property {Mode} mode
  * @property {string} input the row id, the vector or the text
  * @property {string} near the row id or the vector of a hybrid search
+ * @property {string} using the key of the vector, or empty for the collection's default vector
  * @property {string} where
  * @property {string} k
  * @property {string} cursor the position of a page of rows, or empty for the first page
  */
 
 /** @type {Query} */
-export const BROWSE_ALL = { mode: 'browse', input: '', near: '', where: '', k: '10', cursor: '' };
+export const BROWSE_ALL = { mode: 'browse', input: '', near: '', using: '', where: '', k: '10', cursor: '' };
 
 /** @type {Mode[]} */
 const SEARCH_MODES = ['row', 'vector', 'text', 'meaning', 'hybrid'];
+
+/**
+ * A text search uses no vector, and the server embeds text only for the main vector.
+ * @param {Mode} mode
+ */
+export function usesChosenVector(mode) {
+  return mode !== 'text' && mode !== 'meaning';
+}
 
 /**
  * @param {CollectionName} collection
@@ -45,6 +54,7 @@ export function readQuery(params) {
     mode,
     input: params.get(mode) ?? '',
     near: params.get('near') ?? '',
+    using: usesChosenVector(mode) ? (params.get('using') ?? '') : '',
     where: params.get('where') ?? '',
     k: params.get('k') ?? BROWSE_ALL.k,
     cursor: params.get('cursor') ?? '',
@@ -62,6 +72,7 @@ export function queryParams(collection, query) {
   const params = { collection: qualifiedName(collection) };
   if (query.mode !== 'browse') params[query.mode] = query.input;
   if (query.mode === 'hybrid' && query.near.trim() !== '') params.near = query.near;
+  if (usesChosenVector(query.mode) && query.using !== '') params.using = query.using;
   if (query.where.trim() !== '') params.where = query.where;
   if (query.mode !== 'browse' && query.k !== BROWSE_ALL.k) params.k = query.k;
   if (query.mode === 'browse' && query.cursor !== '') params.cursor = query.cursor;

@@ -45,12 +45,9 @@ export class RowExplorer {
     render(loadingState(), this.#results);
   }
 
-  /**
-   * A failure only hides the mode until the next query. The query itself reports an unreadable collection.
-   * @param {AbortSignal} signal
-   */
-  async #offerModes(signal) {
-    if (await this.#source.embeds(signal).catch(() => false)) this.#form.offerMeaning();
+  /** @param {import('./index-table.js').Description} description */
+  setDescription({ spaces, properties }) {
+    this.#form.offer(spaces, Boolean(properties.embed_field));
   }
 
   /** Cancels the requests in progress. */
@@ -64,7 +61,6 @@ export class RowExplorer {
     this.#running = new AbortController();
     const { signal } = this.#running;
     this.#form.setQuery(query);
-    void this.#offerModes(this.#route.signal);
     const checked = toRequest(query);
     if ('problem' in checked) {
       this.#reject(checked.problem);
@@ -76,7 +72,7 @@ export class RowExplorer {
       const result = await this.#source.run(checked.request, signal);
       if (signal.aborted) return;
       const table = new RowTable(result, {
-        readVector: (id) => this.#source.vector(id, signal),
+        readVector: (id) => this.#source.vector(id, query.using, signal),
         similarLink: (id) =>
           link('vectors', queryParams(this.#collection, { ...query, mode: 'row', input: formatId(id) })),
       });
@@ -160,13 +156,16 @@ function hitsHeading({ rows, scoreKind, elapsedMillis, plan }) {
 }
 
 /** @param {Query} query */
-function noRows({ mode, where, cursor }) {
+function noRows({ mode, using, where, cursor }) {
   if (mode === 'text') {
     return emptyState('No row matches', 'Text search finds whole words in string fields. It stems them only if the collection has a language.');
   }
   if (mode === 'browse' && cursor !== '') return emptyState('This page has no rows');
   if (where.trim() !== '') {
     return emptyState('No row matches the filter', 'Field names are case-sensitive, and a string needs single quotes.');
+  }
+  if (mode !== 'browse' && using !== '') {
+    return emptyState('No row matches', 'A search returns only rows that have the chosen vector. Sparse vectors must also share an index.');
   }
   return emptyState('The collection has no rows', html`Add rows with <code>lynse import</code> or the Python client.`);
 }

@@ -2,13 +2,19 @@
 import { post, send } from '../../lib/api.js';
 import { parseJson } from '../../lib/json.js';
 import { PROFILE_HEADERS, readPlan } from './plan.js';
+import { fitVector, InputError } from './request.js';
+import { formatId } from './row-id.js';
 import { BM25, FUSED, vectorScoreKind } from './scores.js';
+import { MAIN_FIELD, sparseNamesOf, vectorSpaces } from './vector-spaces.js';
 
 const PAGE_ROWS = 25;
 
 /**
  * @typedef {import('./row-id.js').RowId} RowId
  * @typedef {import('./request.js').RowRequest} RowRequest
+ * @typedef {import('./vector-spaces.js').VectorSpace} VectorSpace
+ * @typedef {import('./vector-text.js').AnyVector} AnyVector
+ * @typedef {{space: VectorSpace, vector: AnyVector | undefined}} StoredVector `vector` is undefined if the row lacks it.
  * @typedef {{id: RowId, fields: Record<string, unknown>, vector?: number[], score?: number | null}} Row
  * @typedef {{rows: Row[], matches: number, nextCursor: string | null}} Page
  * @typedef {{rows: Row[], elapsedMillis: number, plan: import('./plan.js').Plan | null}} Found
@@ -32,32 +38,71 @@ export class RowSource {
     const { where } = request;
     if (request.mode === 'browse') return this.#page(where, request.cursor, signal);
     const { k } = request;
-    if (request.mode === 'text') {
-      return { ...(await this.#search('/bm25_search', { text: request.text, k, where }, signal)), scoreKind: BM25 };
+    if (request.mode === 'text') return this.#search('/bm25_search', { text: request.text, k, where }, BM25, signal);
+    const space = await this.#space(request.using, signal);
+    const sourceId = 'id' in request ? request.id : undefined;
+    if (request.mode === 'hybrid' && space.kind !== 'dense') {
+      throw new InputError('using', 'A hybrid search needs a dense vector.', 'Choose another vector, or search by row.');
     }
+    if (space.kind === 'sparse' && space.field === MAIN_FIELD) {
+      // The native API would search the unnamed sparse vector instead.
+      throw new InputError('using', `This page cannot search a sparse vector named ${MAIN_FIELD}.`, 'Send a Qdrant request.');
+    }
+    const vector = await this.#target(request, space, signal);
+    const common = { vector_field: space.field || undefined, k, where };
+    const text = 'text' in request ? request.text : undefined;
     if (request.mode === 'hybrid') {
-      const vector = request.id === undefined ? request.vector : await this.vector(request.id, signal);
-      const body = vector ? { vector, text: request.text } : { query_text: request.text };
-      return { ...(await this.#search('/hybrid_search', { ...body, k, where }, signal)), scoreKind: FUSED, sourceId: request.id };
+      const body = vector ? { vector, text } : { query_text: text };
+      return { ...(await this.#search('/hybrid_search', { ...body, ...common }, FUSED, signal)), sourceId };
     }
-    // The metric is read for each search, because building an index changes it.
-    const [target, index] = await Promise.all([this.#target(request, signal), this.#call('/index_mode', {}, signal)]);
-    return {
-      ...(await this.#search('/search', { ...target, k, where }, signal)),
-      scoreKind: vectorScoreKind(index.index_mode),
-      sourceId: request.mode === 'row' ? request.id : undefined,
-    };
+    // Each API has its own default for `exact`.
+    const [path, body] =
+      space.kind === 'dense'
+        ? ['/search', { vector, query_text: text }]
+        : ['/score_search', { query: vector, idf: space.idf, exact: !space.qdrant }];
+    return { ...(await this.#search(path, { ...body, ...common }, vectorScoreKind(space), signal)), sourceId };
   }
 
   /**
-   * Returns the part of a /search request that the rows are compared with.
-   * @param {Exclude<RowRequest, {mode: 'browse'}>} request
+   * Reads the definition for each search, because building an index changes the metric.
+   * @param {string} key
    * @param {AbortSignal} signal
-   * @returns {Promise<{vector: number[]} | {query_text: string}>}
+   * @returns {Promise<VectorSpace>}
    */
-  async #target(request, signal) {
-    if (request.mode === 'row') return { vector: await this.vector(request.id, signal) };
-    return request.mode === 'vector' ? { vector: request.vector } : { query_text: request.text };
+  async #space(key, signal) {
+    const { fields, properties } = await this.#definition(signal);
+    const spaces = vectorSpaces(fields, properties, sparseNamesOf(key));
+    const space = key === '' ? spaces[0] : spaces.find((candidate) => candidate.key === key);
+    if (space) return space;
+    throw new InputError('using', key === '' ? 'The collection has no default vector.' : `The collection has no vector ${key}.`);
+  }
+
+  /**
+   * Returns the vector that the rows are compared with, or undefined if the server embeds the text.
+   * @param {RowRequest} request
+   * @param {VectorSpace} space
+   * @param {AbortSignal} signal
+   * @returns {Promise<AnyVector | undefined>}
+   */
+  async #target(request, space, signal) {
+    if ('vector' in request && request.vector) return fitVector(request.vector, space);
+    if (!('id' in request) || request.id === undefined) return undefined;
+    const vector = await this.#readVector(request.id, space, signal);
+    if (vector) return vector;
+    const missing = space.name ? `vector ${space.name}` : 'unnamed vector';
+    throw new InputError('target', `The row ${formatId(request.id)} has no ${missing}.`, 'Choose another row or vector.');
+  }
+
+  /**
+   * @param {AbortSignal} signal
+   * @returns {Promise<{fields: import('./vector-spaces.js').VectorField[], properties: Record<string, string>}>}
+   */
+  async #definition(signal) {
+    const [{ fields }, { config }] = await Promise.all([
+      this.#call('/list_vector_fields', {}, signal),
+      this.#call('/get_collection_config', {}, signal),
+    ]);
+    return { fields, properties: config.properties ?? {} };
   }
 
   /**
@@ -65,16 +110,13 @@ export class RowSource {
    * @returns {Promise<import('./index-table.js').Description>}
    */
   async describe(signal) {
-    const [list, { config }] = await Promise.all([
-      this.#call('/list_indexes', {}, signal),
-      this.#call('/get_collection_config', {}, signal),
-    ]);
-    const properties = config.properties ?? {};
-    // In a Qdrant collection without a dense vector, the main vector is only a placeholder.
-    const lacksMain = 'qdrant.config' in properties && !('qdrant.main' in properties);
-    /** @type {(index: import('./index-table.js').Index) => boolean} */
-    const isShown = ({ kind, name }) => !(lacksMain && kind === 'dense' && name === 'default');
-    return { ...list, indexes: list.indexes.filter(isShown), properties };
+    /** @type {Promise<import('./index-table.js').IndexList>} */
+    const listing = this.#call('/list_indexes', {}, signal);
+    const [list, { fields, properties }] = await Promise.all([listing, this.#definition(signal)]);
+    const sparseNames = list.indexes.filter(({ kind }) => kind === 'sparse').map(({ name }) => name);
+    const spaces = vectorSpaces(fields, properties, sparseNames);
+    const indexes = list.indexes.filter(({ kind, name }) => kind !== 'dense' || spaces.some(({ key }) => key === name));
+    return { ...list, indexes, properties, spaces };
   }
 
   /**
@@ -86,22 +128,36 @@ export class RowSource {
   }
 
   /**
-   * Returns whether the server embeds text for this collection.
+   * @param {RowId} id
+   * @param {string} key the key of the vector, or empty for the default vector
    * @param {AbortSignal} signal
-   * @returns {Promise<boolean>}
+   * @returns {Promise<StoredVector>}
    */
-  async embeds(signal) {
-    return Boolean((await this.#call('/get_collection_config', {}, signal)).config.properties?.embed_field);
+  async vector(id, key, signal) {
+    const space = await this.#space(key, signal);
+    return { space, vector: await this.#readVector(id, space, signal) };
   }
 
   /**
+   * Uses a filter, because a read by id returns no named vectors, and zeros for a missing main vector.
    * @param {RowId} id
+   * @param {VectorSpace} space
    * @param {AbortSignal} signal
-   * @returns {Promise<number[]>}
+   * @returns {Promise<AnyVector | undefined>}
    */
-  async vector(id, signal) {
-    const [vectors] = (await this.#call('/read_by_only_id', { id: [id] }, signal)).item;
-    return vectors[0];
+  async #readVector(id, { kind, field }, signal) {
+    const isString = typeof id === 'string';
+    const where = `has_id(${isString ? `'${id.replaceAll("'", "''")}'` : id})`;
+    const page = await this.#call('/query_vectors', { where, limit: 1, include_attachments: true }, signal);
+    if (page.attachments.length === 0) {
+      const advice = 'The integer id 7 and the string id "7" are different ids.';
+      throw new InputError('target', `No row has the ${isString ? 'string' : 'integer'} id ${formatId(id)}.`, advice);
+    }
+    const [{ named = {}, named_sparse: namedSparse = {}, sparse, no_vector: lacksMain }] = page.attachments;
+    if (kind === 'sparse' && field === '') return sparse;
+    if (kind === 'dense' && field === MAIN_FIELD) return lacksMain ? undefined : page.result[0][0];
+    const vectors = kind === 'sparse' ? namedSparse : named;
+    return Object.hasOwn(vectors, field) ? vectors[field] : undefined;
   }
 
   /**
@@ -126,10 +182,11 @@ export class RowSource {
   /**
    * @param {string} path
    * @param {object} body
+   * @param {import('./scores.js').ScoreKind} scoreKind
    * @param {AbortSignal} signal
-   * @returns {Promise<Found>}
+   * @returns {Promise<Hits>}
    */
-  async #search(path, body, signal) {
+  async #search(path, body, scoreKind, signal) {
     const start = performance.now();
     const request = { ...this.#names, ...body, return_fields: true };
     const response = await send(path, { body: request, headers: PROFILE_HEADERS, signal });
@@ -137,8 +194,9 @@ export class RowSource {
     const elapsedMillis = performance.now() - start;
     /** @type {{ids: RowId[], scores: (number | null)[], fields: Row['fields'][]}} */
     const { ids, scores, fields } = parseJson(text).params.items;
-    const rows = ids.map((id, row) => ({ id, fields: fields[row] ?? {}, score: scores[row] }));
-    return { rows, elapsedMillis, plan: readPlan(response) };
+    const shown = scores.map((score) => (score === null || !scoreKind.convert ? score : scoreKind.convert(Number(score))));
+    const rows = ids.map((id, row) => ({ id, fields: fields[row] ?? {}, score: shown[row] }));
+    return { rows, scoreKind, elapsedMillis, plan: readPlan(response) };
   }
 
   /**

@@ -6,12 +6,16 @@ import { badge, errorState, loadingState } from '../../lib/states.js';
 import { cellText, columnNames } from './fields.js';
 import { formatId } from './row-id.js';
 import { formatScore } from './scores.js';
+import { spaceTitle } from './vector-spaces.js';
+import { formatVector } from './vector-text.js';
 
 /**
  * @typedef {import('./row-source.js').Row} Row
  * @typedef {import('./row-id.js').RowId} RowId
+ * @typedef {import('./row-source.js').StoredVector} StoredVector
+ * @typedef {{stored?: StoredVector, error?: unknown}} Details
  * @typedef {object} RowActions
- * @property {(id: RowId) => Promise<number[]>} readVector a search returns no vectors
+ * @property {(id: RowId) => Promise<StoredVector>} readVector reads the chosen vector
  * @property {(id: RowId) => string} similarLink
  */
 
@@ -20,7 +24,7 @@ export class RowTable {
   #result;
   #actions;
   #columns;
-  /** @type {Map<Row, {vector?: number[], error?: unknown}>} */
+  /** @type {Map<Row, Details>} */
   #expanded = new Map();
 
   /**
@@ -42,7 +46,9 @@ export class RowTable {
           <thead>
             <tr>
               <th scope="col">Id</th>
-              ${'scoreKind' in this.#result ? html`<th scope="col" class="number">Score</th>` : nothing}
+              ${'scoreKind' in this.#result
+                ? html`<th id="score-name" scope="col" class="number">${this.#result.scoreKind.name}</th>`
+                : nothing}
               ${this.#columns.map((name) => html`<th scope="col" class="cell truncate">${name}</th>`)}
               <th scope="col"><span class="visually-hidden">Actions</span></th>
             </tr>
@@ -78,7 +84,7 @@ export class RowTable {
 
   /** @param {Row} row */
   #details(row) {
-    const { vector, error } = this.#expanded.get(row) ?? {};
+    const { stored, error } = this.#expanded.get(row) ?? {};
     const pending = error ? errorState(error, () => this.#expand(row)) : loadingState();
     return html`
       <tr class="details">
@@ -87,7 +93,7 @@ export class RowTable {
             <div>${typeof row.id === 'string' ? 'String' : 'Integer'} id <code>${formatId(row.id)}</code></div>
             <div class="columns">
               ${valueBlock('Fields', 'fields', toJson(row.fields, 2))}
-              ${vector ? valueBlock(`Vector of length ${vector.length}`, 'vector', `[${vector.join(', ')}]`) : pending}
+              ${stored ? vectorBlock(stored) : pending}
             </div>
           </div>
         </td>
@@ -103,19 +109,25 @@ export class RowTable {
 
   /** @param {Row} row */
   async #expand(row) {
-    /** @type {{vector?: number[], error?: unknown}} */
-    const details = { vector: row.vector };
+    /** @type {Details} */
+    const details = {};
     this.#expanded.set(row, details);
     this.#render();
-    if (details.vector) return;
     try {
-      details.vector = await this.#actions.readVector(row.id);
+      details.stored = await this.#actions.readVector(row.id);
     } catch (error) {
       if (isAborted(error)) return;
       details.error = error;
     }
     this.#render();
   }
+}
+
+/** @param {StoredVector} stored */
+function vectorBlock({ space, vector }) {
+  const title = `Vector ${spaceTitle(space)}`;
+  if (vector) return valueBlock(title, 'vector', formatVector(vector));
+  return html`<div><h3>${title}</h3><p class="muted">The row does not have this vector.</p></div>`;
 }
 
 /**

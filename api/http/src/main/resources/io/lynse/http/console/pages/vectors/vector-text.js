@@ -1,7 +1,53 @@
 // Parses a pasted vector: a JSON array, a Python list, a printed NumPy array, or a spreadsheet row.
 
+/**
+ * @typedef {{indices: number[], values: number[]}} SparseVector
+ * @typedef {number[] | number[][] | SparseVector} AnyVector
+ */
+
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 const QUOTED_CHARACTERS_MAX = 24;
+
+/**
+ * Parses a dense vector, a multivector as a list of dense vectors, or a sparse vector as a JSON object.
+ * @param {string} input
+ * @returns {{vector: AnyVector} | {error: string}}
+ */
+export function parseAnyVector(input) {
+  if (input.trim().startsWith('{')) return parseSparse(input);
+  const rows = withoutWrapper(input.trim().replace(/\s+(?=\])|(?<=\[)\s+/g, '')).split(/\]\s*,?\s*\[/);
+  if (rows.length === 1) return parseVector(input);
+  const vector = [];
+  for (const [index, row] of rows.entries()) {
+    const parsed = parseVector(row);
+    if ('error' in parsed) return { error: `Vector ${index + 1}: ${parsed.error}` };
+    vector.push(parsed.vector);
+  }
+  return { vector };
+}
+
+/**
+ * @param {AnyVector} vector
+ * @returns {string} JSON, with each vector of a multivector on its own line
+ */
+export function formatVector(vector) {
+  return JSON.stringify(vector).replace(/[,:]/g, '$& ').replaceAll('], [', '],\n [');
+}
+
+/**
+ * The server validates the numbers.
+ * @param {string} input
+ * @returns {{vector: SparseVector} | {error: string}}
+ */
+function parseSparse(input) {
+  const error = 'A sparse vector is JSON with two arrays of equal length, such as {"indices": [7], "values": [0.5]}.';
+  try {
+    const { indices, values } = JSON.parse(input);
+    return Array.isArray(indices) && Array.isArray(values) && indices.length === values.length ? { vector: { indices, values } } : { error };
+  } catch {
+    return { error };
+  }
+}
 
 /**
  * @param {string} input numbers separated by commas, semicolons or white space, with optional brackets
