@@ -1,8 +1,8 @@
 // The entry point: renders the navigation, and mounts the page that the URL names.
 import { html, nothing, render } from './vendor/lit-html.js';
 import { displayName, loadAccess, mayOpen } from './lib/access.js';
+import { clearHistories } from './lib/history.js';
 import { askForKey, currentSession, hasKey, signOut, startSession } from './lib/key.js';
-import { clearHistory } from './lib/query-history.js';
 import { link, parseLocation, Route } from './lib/route.js';
 import { emptyState, errorState, loadingState } from './lib/states.js';
 import { applyTheme, currentTheme, toggleTheme } from './lib/theme.js';
@@ -18,6 +18,7 @@ const PAGES = [
   { name: 'logs', title: 'Logs', load: () => import('./pages/logs/page.js') },
   { name: 'alerts', title: 'Alerts', load: () => import('./pages/alerts/page.js') },
   { name: 'vectors', title: 'Vectors', load: () => import('./pages/vectors/page.js') },
+  { name: 'requests', title: 'Requests', load: () => import('./pages/requests/page.js') },
   { name: 'queries', title: 'Queries', load: () => import('./pages/queries/page.js') },
   { name: 'usage', title: 'Usage', load: () => import('./pages/usage/page.js') },
 ];
@@ -60,7 +61,7 @@ function user() {
 }
 
 function leave() {
-  clearHistory();
+  clearHistories();
   // The provider may be slow to respond, and the data must not stay on the screen.
   closePage(loadingState('Signing out…'));
   return signOut();

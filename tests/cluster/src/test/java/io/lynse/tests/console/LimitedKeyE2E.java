@@ -63,7 +63,7 @@ class LimitedKeyE2E {
             browser.open(server.api(), "").waitForCount(KEY_FIELD, 1);
             browser.type(KEY_FIELD, LIMITED, Keys.ENTER).waitForText("main", "shop started");
             assertThat(browser.texts("#top nav a"))
-                    .containsExactly("Logs", "Vectors", "Queries", "Usage");
+                    .containsExactly("Logs", "Vectors", "Requests", "Queries", "Usage");
             browser.click("#top nav a", "Vectors").waitForText("main", "shop-items");
             assertThat(browser.texts("main").getFirst()).doesNotContain("payroll");
             browser.click("#top nav a", "Logs").waitForText("main", "shop started");

@@ -35,7 +35,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Tests the indexes, the plans and the request box of the Vectors page on two shard groups. */
+/** Tests the Vectors and Requests pages on two shard groups, with keys and Qdrant's API. */
 @ExtendWith(SharedServers.class)
 class SearchPlanPageIT {
     private static final String PAGE = "#/vectors?collection=qdrant/items";
@@ -255,7 +255,10 @@ class SearchPlanPageIT {
     void aSearchByRowWorksAfterAChangeOfTheEmbeddingModel() throws IOException {
         String path = "/api/v1/qdrant/collections/migrated";
         qdrant("PUT", path, "{\"vectors\": {\"old\": {\"size\": 1, \"distance\": \"Dot\"}}}");
-        qdrant("PUT", path + "/vectors/new", "{\"dense\": {\"size\": 2, \"distance\": \"Cosine\"}}");
+        qdrant(
+                "PUT",
+                path + "/vectors/new",
+                "{\"dense\": {\"size\": 2, \"distance\": \"Cosine\"}}");
         qdrant(
                 "PUT",
                 path + "/points",
@@ -270,7 +273,7 @@ class SearchPlanPageIT {
                 .waitForText("#result-summary", "cosine similarity, higher is nearer");
         assertThat(browser.texts(".score")).containsExactly("1.00000", "0.600000");
         browser.click(".expand").waitForText("pre.vector", "[1, 0]");
-        browser.waitForText(".details h3", "Vector new");
+        browser.waitForText(".details h3", "Vector: new");
     }
 
     @Test
@@ -288,6 +291,46 @@ class SearchPlanPageIT {
         assertThat(plans.get("Query tokens")).contains("Scoring");
         assertThat(plans.get("Hybrid query"))
                 .contains("Sparse vector words", "Inverted index", "400");
+    }
+
+    @Test
+    void theStarterExamplesCreateAndSearchACollectionInEachApi() {
+        browser.open(coordinator.api(), "#/requests").type("dialog input", ADMIN_KEY, Keys.ENTER);
+        browser.waitForText("#examples", "Qdrant examples");
+        for (String api : List.of("native", "qdrant")) {
+            String buttons = "[data-api=" + api + "] button";
+            var responses = new StringBuilder();
+            for (String title : browser.texts(buttons)) {
+                browser.click(buttons, title)
+                        .click("#request-send")
+                        .waitForText("#response-status", "Status 200");
+                responses.append(browser.texts("#response"));
+            }
+            assertThat(responses).contains("\"title\": \"first\"", "console-example");
+        }
+    }
+
+    @Test
+    void theHistoryStoresNoKeyAndEndsWithTheSignOut() {
+        openRequestBox().click(".examples button", "Count rows").click("#request-send");
+        browser.waitForText("#response-status", "Status 200");
+        for (String body :
+                List.of("[\"" + READ_KEY + "\"]", "{\"api_key\": \"" + OTHER_KEY + "\"}")) {
+            browser.type("#request-body", body)
+                    .click("#request-send")
+                    .waitForCount("#not-stored", 1);
+            assertThat(browser.texts(".entry")).hasSize(1);
+            assertThat(
+                            browser.script(
+                                    "return JSON.stringify({...sessionStorage, 'lynse.key': ''})"))
+                    .asString()
+                    .contains("/count")
+                    .doesNotContain(READ_KEY, OTHER_KEY);
+        }
+        assertThat(browser.script("return localStorage.length")).isEqualTo(0L);
+
+        browser.click(".entry").click("#sign-out").waitForCount("dialog input", 1);
+        assertThat(browser.script("return sessionStorage.length")).isEqualTo(0L);
     }
 
     @Test
@@ -401,8 +444,8 @@ class SearchPlanPageIT {
     private Browser openRequestBox() {
         return open(PAGE)
                 .waitForText("#indexes", "words")
-                .click("#request summary")
-                .waitForText("#request", "Qdrant examples");
+                .click("#open-requests")
+                .waitForText("#examples", "Qdrant examples");
     }
 
     private static void put(String path, Map<String, ?> body) throws IOException {

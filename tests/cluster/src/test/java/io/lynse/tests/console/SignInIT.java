@@ -98,7 +98,7 @@ class SignInIT {
         assertThat(browser.url())
                 .isEqualTo(server.api().base() + "/console/#/logs?q=from+*+started");
         assertThat(browser.texts("#top nav a"))
-                .containsExactly("Logs", "Vectors", "Queries", "Usage");
+                .containsExactly("Logs", "Vectors", "Requests", "Queries", "Usage");
         assertThat(browser.texts("main").getFirst()).doesNotContain("payroll");
 
         browser.downloadTo(downloads)

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Tests the console's Vectors page against a standalone node. */
+/** Tests the console's Vectors and Requests pages against a standalone node. */
 @ExtendWith(SharedServers.class)
 class VectorsPageIT {
 
@@ -182,7 +182,9 @@ class VectorsPageIT {
 
         browser.click("form button", "By vector").type("#input", "1 2", Keys.ENTER);
         browser.waitForText("#input-problem", "is sparse");
-        browser.click("form button", "Hybrid").type("#input", "word").type("#near", "2", Keys.ENTER);
+        browser.click("form button", "Hybrid")
+                .type("#input", "word")
+                .type("#near", "2", Keys.ENTER);
         browser.waitForText("#using-problem", "dense vector");
         browser.click("#using option", "image").click("form button", "Search");
         waitForIds("2", "\"it's\"");
@@ -252,7 +254,7 @@ class VectorsPageIT {
         browser.open("#/vectors?collection=sampled/rows").waitForText("#indexes", "Sparse");
         assertThat(browser.texts("#indexes tbody tr:nth-child(2) .number").getFirst())
                 .matches("≈ (9|10|11),\\d{3}");
-        browser.click("#request summary").waitForText("#request", "--qdrant-http-port");
+        browser.click("#open-requests").waitForText("#examples", "--qdrant-http-port");
         browser.click(".examples button", "Sparse search")
                 .click("#request-send")
                 .waitForText("#request .plan", "Sparse vector");
@@ -318,6 +320,35 @@ class VectorsPageIT {
         browser.click(".expand").waitForText("pre.vector", "[0, -1]");
         browser.waitForText(".details code", HTML).waitForText("pre.fields", HTML);
         assertThat(browser.script("return document.querySelector('main img, main b')")).isNull();
+    }
+
+    @Test
+    void theHistoryAndTheTextOfARequestSurviveAReload() {
+        String body = "{\"database_name\": \"" + HTML + "\"}";
+        browser.open("#/requests").waitForText("#examples", "--qdrant-http-port");
+        assertThat(browser.texts("[data-api=qdrant]")).isEmpty();
+        browser.type("#request-path", "/list_collections").type("#request-body", body);
+        browser.click("#request-send").click("#request-send").waitForCount("#response", 1);
+        browser.click(".examples button", "List collections").click("#request-send");
+        browser.waitForText("#response-status", "Status 200").type("#request-path", "/unsent");
+
+        browser.reload().waitForText("#examples", "Native examples").waitForCount(".entry", 2);
+        assertThat(value("request-path")).isEqualTo("/unsent");
+        assertThat(browser.texts(".entry .target"))
+                .containsExactly("GET /api/v1/collections", "POST /list_collections");
+        browser.type("#request-history input", "ONERROR").waitForCount(".entry", 1);
+        browser.click(".entry", HTML);
+        assertThat(value("request-method")).isEqualTo("POST");
+        assertThat(value("request-body")).isEqualTo(body);
+        assertThat(browser.texts("#response, #request .loading, main img")).isEmpty();
+
+        browser.click("#request-history button", "Clear history").waitForCount(".entry", 0);
+        assertThat(browser.script("return localStorage.length")).isEqualTo(0L);
+    }
+
+    private String value(String id) {
+        return String.valueOf(
+                browser.script("return document.getElementById(arguments[0]).value", id));
     }
 
     /** Returns the components separated by spaces, or the error. */

@@ -16,6 +16,7 @@ const RULES = {
   logs: (key) => key.roles.includes('read') && key.has_streams,
   alerts: (key) => key.roles.includes('admin') && !key.limited,
   vectors: (key) => key.roles.includes('read') && key.has_databases,
+  requests: (key) => key.roles.includes('read') && key.has_databases,
   queries: (key) => key.roles.includes('read'),
   usage: () => true,
 };

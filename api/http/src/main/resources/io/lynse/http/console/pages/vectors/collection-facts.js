@@ -75,9 +75,12 @@ export function collectionFacts(collection) {
           : nothing}
         <div><dt>Distribution</dt><dd>${distribution(collection)}</dd></div>
       </dl>
-      ${groups[0]?.group === STANDALONE_GROUP || !mayOpen('cluster')
-        ? nothing
-        : html`<p><a id="reshard" href=${link('cluster', { reshard: qualifiedName(collection) })}>Reshard…</a></p>`}
+      <p class="row links">
+        <a id="open-requests" href=${link('requests', { collection: qualifiedName(collection) })}>Send a request…</a>
+        ${groups[0]?.group === STANDALONE_GROUP || !mayOpen('cluster')
+          ? nothing
+          : html`<a id="reshard" href=${link('cluster', { reshard: qualifiedName(collection) })}>Reshard…</a>`}
+      </p>
       ${collection.index_problem
         ? html`<p class="notice warning">The index is incomplete: ${collection.index_problem}</p>`
         : nothing}

@@ -128,7 +128,8 @@ function noCollections() {
     'No collections yet',
     html`
       <div class="stack">
-        <p>Import a JSON Lines, CSV or NumPy file:</p>
+        <p>Create one on the <a href=${link('requests')}>Requests page</a>.</p>
+        <p>Or import a JSON Lines, CSV or NumPy file:</p>
         <pre>lynse import shop/items items.jsonl --url ${server}</pre>
         <p>Or use the Python client (<code>pip install lynsedb==0.9.0</code>):</p>
         <pre>${python.join('\n')}</pre>

@@ -7,7 +7,6 @@ import { collectionFacts } from './collection-facts.js';
 import { collectionList, PAGE_SIZE, readListView } from './collection-list.js';
 import { indexTable } from './index-table.js';
 import { qualifiedName, readQuery, splitName } from './query.js';
-import { RequestBox } from './request-box.js';
 import { RowExplorer } from './row-explorer.js';
 import { RowSource } from './row-source.js';
 
@@ -17,7 +16,6 @@ const POLL_MILLIS = 5000;
  * @typedef {object} OpenCollection
  * @property {string} name
  * @property {RowExplorer} explorer
- * @property {RequestBox} requestBox
  * @property {import('./index-table.js').Description} [description]
  * @property {unknown} [error] why the description could not be read
  */
@@ -70,19 +68,12 @@ export function mount(root, route) {
 
   function cancelRequests() {
     opened?.explorer.cancel();
-    opened?.requestBox.cancel();
-  }
-
-  /** @param {string} name */
-  function open(name) {
-    const collection = splitName(name);
-    return { name, explorer: new RowExplorer(collection, route), requestBox: new RequestBox(collection, route.signal) };
   }
 
   function draw() {
     const failure = listError ? errorState(listError, refresh) : nothing;
     if (opened) {
-      const { name, explorer, requestBox, description, error } = opened;
+      const { name, explorer, description, error } = opened;
       const collection = listing?.collections.find((candidate) => qualifiedName(candidate) === name);
       render(
         html`
@@ -90,7 +81,7 @@ export function mount(root, route) {
           ${failure} ${collection ? collectionFacts(collection) : nothing}
           ${collection && error && !listError ? errorState(error, describe) : nothing}
           ${collection && description ? indexTable(description, collection.rows) : nothing}
-          ${requestBox.element} ${explorer.element}
+          ${explorer.element}
         `,
         root,
       );
@@ -113,7 +104,7 @@ export function mount(root, route) {
     const hadFocus = root.contains(document.activeElement);
     if (name !== opened?.name) {
       cancelRequests();
-      opened = name === undefined ? undefined : open(name);
+      opened = name === undefined ? undefined : { name, explorer: new RowExplorer(splitName(name), route) };
       if (!opened) listing = undefined;
     }
     if (listedParams && listedParams !== JSON.stringify(listParams())) void refresh();

@@ -156,7 +156,7 @@ function hitsHeading({ rows, scoreKind, elapsedMillis, plan }) {
 }
 
 /** @param {Query} query */
-function noRows({ mode, using, where, cursor }) {
+function noRows({ mode, where, cursor }) {
   if (mode === 'text') {
     return emptyState('No row matches', 'Text search finds whole words in string fields. It stems them only if the collection has a language.');
   }
@@ -164,8 +164,8 @@ function noRows({ mode, using, where, cursor }) {
   if (where.trim() !== '') {
     return emptyState('No row matches the filter', 'Field names are case-sensitive, and a string needs single quotes.');
   }
-  if (mode !== 'browse' && using !== '') {
-    return emptyState('No row matches', 'A search returns only rows that have the chosen vector. Sparse vectors must also share an index.');
+  if (mode !== 'browse') {
+    return emptyState('No row matches', 'A search returns only rows that have the vector. Sparse vectors must also share an index.');
   }
   return emptyState('The collection has no rows', html`Add rows with <code>lynse import</code> or the Python client.`);
 }

@@ -125,7 +125,7 @@ export class RowTable {
 
 /** @param {StoredVector} stored */
 function vectorBlock({ space, vector }) {
-  const title = `Vector ${spaceTitle(space)}`;
+  const title = `Vector: ${spaceTitle(space)}`;
   if (vector) return valueBlock(title, 'vector', formatVector(vector));
   return html`<div><h3>${title}</h3><p class="muted">The row does not have this vector.</p></div>`;
 }

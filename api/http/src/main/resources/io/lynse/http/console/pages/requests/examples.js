@@ -1,4 +1,4 @@
-// Example requests for one collection. They only read, and take their values from one of its rows.
+// Example requests. The examples for an existing collection only read, and take their values from one of its rows.
 import { toJson } from '../../lib/json.js';
 import { indentJson } from './http-request.js';
 
@@ -6,14 +6,42 @@ import { indentJson } from './http-request.js';
 
 const LIMIT = 5;
 const ANY_SPARSE = { indices: [0, 1], values: [1, 0.5] };
+const STARTER_NAME = 'console-example';
+const STARTER_ROWS = [
+  { id: 1, vector: [0.9, 0.1, 0.1], payload: { title: 'first' } },
+  { id: 2, vector: [0.1, 0.9, 0.1], payload: { title: 'second' } },
+];
+
+/** @returns {Example[]} the steps from an empty server to a search, for each API */
+export function starterExamples() {
+  const names = { database_name: 'examples', collection_name: STARTER_NAME };
+  const path = `/collections/${STARTER_NAME}`;
+  const query = [1, 0, 0];
+  return [
+    example('native', 'Create database', '/create_database', { database_name: names.database_name }),
+    example('native', 'Create collection', '/required_collection', { ...names, dim: query.length }),
+    example('native', 'Add rows', '/add', {
+      ...names,
+      ids: STARTER_ROWS.map(({ id }) => id),
+      vectors: STARTER_ROWS.map(({ vector }) => vector),
+      fields: STARTER_ROWS.map(({ payload }) => payload),
+    }),
+    example('native', 'Search', '/search', { ...names, vector: query, k: LIMIT, return_fields: true }),
+    example('native', 'List collections', '/api/v1/collections'),
+    { ...example('qdrant', 'Create collection', path, { vectors: { size: query.length, distance: 'Cosine' } }), method: 'PUT' },
+    { ...example('qdrant', 'Upsert points', `${path}/points`, { points: STARTER_ROWS }), method: 'PUT' },
+    example('qdrant', 'Query', `${path}/points/query`, { query, limit: LIMIT, with_payload: true }),
+    example('qdrant', 'List collections', '/collections'),
+  ];
+}
 
 /**
- * @param {import('./query.js').CollectionName} collection
- * @param {import('./index-table.js').Description} description
- * @param {import('./row-source.js').Row | undefined} row
+ * @param {import('../vectors/query.js').CollectionName} collection
+ * @param {import('../vectors/index-table.js').Description} description
+ * @param {import('../vectors/row-source.js').Row | undefined} row
  * @returns {Example[]}
  */
-export function nativeExamples(collection, { indexes, properties }, row) {
+export function nativeExamples(collection, { indexes, properties, spaces }, row) {
   /** @type {(title: string, path: string, body?: object) => Example} */
   const post = (title, path, body) =>
     example('native', title, path, { database_name: collection.database, collection_name: collection.name, ...body });
@@ -26,7 +54,10 @@ export function nativeExamples(collection, { indexes, properties }, row) {
     .map(({ name, dim }) =>
       name === 'default' ? { vector: queryVector(dim, row?.vector) } : { vector_field: name, vector: queryVector(dim) },
     );
-  const examples = dense.map((target) => post(`Search ${target.vector_field ?? 'by vector'}`, '/search', { ...hits, ...target }));
+  const examples = dense.map((target) => {
+    const name = spaces.find(({ key }) => key === target.vector_field)?.name;
+    return post(`Search ${name || 'by vector'}`, '/search', { ...hits, ...target });
+  });
   if (properties.embed_field) examples.unshift(post('Search by meaning', '/search', { ...hits, query_text: text }));
   examples.push(post('Text search', '/bm25_search', { ...hits, text }));
   if (dense.length > 0) {
