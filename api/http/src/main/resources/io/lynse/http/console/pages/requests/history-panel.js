@@ -52,10 +52,11 @@ export class HistoryPanel {
   /** @param {Draft & {time: number}} entry */
   #item(entry) {
     const { api, method, path, body, time } = entry;
+    const segments = path.slice(0, EXCERPT_CHARS_MAX).split(/(?=\/)/).map((segment) => html`${segment}<wbr>`);
     return html`
       <li>
         <button class="quiet entry" @click=${() => this.#choose(entry)}>
-          <span class="mono target"><strong>${method}</strong> ${path}</span>
+          <span class="mono target"><strong>${method}</strong> ${segments}</span>
           <span class="mono truncate">${body.slice(0, EXCERPT_CHARS_MAX)}</span>
           <span class="truncate">${api === 'qdrant' ? 'Qdrant' : 'Native'} · ${formatTime(time)}</span>
         </button>
