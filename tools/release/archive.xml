@@ -68,7 +68,7 @@
       <tarfileset prefix="${name}" dir="${out}" includes="sbom.cdx.json"/>
       <!-- The site exists only if .ci/site has run. check.sh requires it for a release. -->
       <tarfileset prefix="${name}/manual" dir="${root}/target/manual" erroronmissingdir="false"/>
-      <tarfileset prefix="${name}" dir="${root}" excludes="**/__pycache__/**">
+      <tarfileset prefix="${name}" dir="${root}" excludes="**/__pycache__/**,samples/*/target/**">
         <include name="LICENSE"/>
         <include name="*.md"/>
         <include name="docs/**"/>
