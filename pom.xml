@@ -276,7 +276,7 @@
             <configuration>
               <target>
                 <pathconvert property="sources" pathsep="${line.separator}">
-                  <fileset dir="${basedir}" includes="*/src/*/java/**/*.java,*/*/src/*/java/**/*.java,tests/cluster/qdrant/*.java,.mvn/*.java"/>
+                  <fileset dir="${basedir}" includes="*/src/*/java/**/*.java,*/*/src/*/java/**/*.java,tests/cluster/*/*.java,.mvn/*.java"/>
                   <map from="${basedir}${file.separator}" to=""/>
                 </pathconvert>
                 <echo file="${project.build.directory}/sources.txt" message="${sources}"/>

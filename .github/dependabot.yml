@@ -15,7 +15,7 @@ updates:
         patterns: ['*']
 
   - package-ecosystem: maven
-    directory: /
+    directories: [/, /samples/spring-boot]
     schedule: {interval: weekly}
     groups:
       patches:

@@ -117,7 +117,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [containers, kubernetes]
+        area: [containers, spring, kubernetes]
     env:
       AREA: ${{ matrix.area }}
     steps:
