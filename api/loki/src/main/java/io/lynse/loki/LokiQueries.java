@@ -144,13 +144,17 @@ final class LokiQueries {
         return stats;
     }
 
+    /** Starts a live query. */
+    TailSession tail(LokiRequest request) {
+        return logQl.tail(
+                request.query(),
+                request.limit("limit", 100),
+                request.startNanos(Long.MAX_VALUE, "1h"));
+    }
+
     /** Starts a live query, and passes its stored matches to the sink. */
     TailSession tail(LokiRequest request, RowSink stored) {
-        TailSession session =
-                logQl.tail(
-                        request.query(),
-                        request.limit("limit", 100),
-                        request.startNanos(Long.MAX_VALUE, "1h"));
+        TailSession session = tail(request);
         try {
             session.catchUp(stored, gate.deadline());
             return session;

@@ -23,10 +23,13 @@ import org.springframework.context.event.ContextClosedEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves {@code /tail}. It limits the number of sessions of all APIs, and ends them when the server
@@ -70,11 +73,28 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
         int count = (int) parameters.integer("count", COUNT_DEFAULT, 0, COUNT_MAX);
         long fromNanos = parameters.fromNanos("-1h");
         ZoneId zone = parameters.zone();
-        ClientSocket client = ClientSocket.of(request);
-        try (Permit permit = admit(client);
-                TailSession session =
-                        queries.tail(text.isBlank() ? "" : text, count, fromNanos, zone)) {
-            stream(session, permit, request, response);
+        serve(
+                request,
+                response,
+                () -> queries.tail(text.isBlank() ? "" : text, count, fromNanos, zone),
+                row -> row);
+    }
+
+    /**
+     * Admits a session, and sends its rows as server-sent events until it ends.
+     *
+     * @param query starts the live query, on the caller's thread
+     * @param encoding converts a row to the data of its event
+     */
+    public void serve(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Supplier<TailSession> query,
+            UnaryOperator<Map<String, Object>> encoding)
+            throws IOException {
+        try (Permit permit = admit(ClientSocket.of(request));
+                TailSession session = query.get()) {
+            stream(session, encoding, permit, request, response);
         } catch (IncompleteRequestException disconnected) {
             // This is how a session usually ends.
         }
@@ -145,6 +165,7 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
 
     private void stream(
             TailSession session,
+            UnaryOperator<Map<String, Object>> encoding,
             Permit permit,
             HttpServletRequest request,
             HttpServletResponse response)
@@ -157,9 +178,10 @@ public final class TailRoute implements ApplicationListener<ContextClosedEvent> 
                         session,
                         response.getOutputStream(),
                         System::nanoTime,
-                        () -> {
+                        row -> {
                             permit.requireNotCancelled();
                             sent.increment();
+                            return encoding.apply(row);
                         });
         try {
             stream.catchUp(gate.deadline());

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends one live query as server-sent events. The next events are requested only after the previous
@@ -29,19 +30,23 @@ public final class TailStream {
     private final TailSession session;
     private final OutputStream out;
     private final LongSupplier nanoClock;
-    private final Runnable onResult;
+    private final UnaryOperator<Map<String, Object>> toResult;
     private long results;
 
     /**
      * Creates a stream.
      *
-     * @param onResult called before each row is sent; can throw to end the stream
+     * @param toResult returns the data to send for a row; can throw to end the stream
      */
-    TailStream(TailSession session, OutputStream out, LongSupplier nanoClock, Runnable onResult) {
+    TailStream(
+            TailSession session,
+            OutputStream out,
+            LongSupplier nanoClock,
+            UnaryOperator<Map<String, Object>> toResult) {
         this.session = session;
         this.out = out;
         this.nanoClock = nanoClock;
-        this.onResult = onResult;
+        this.toResult = toResult;
     }
 
     /** Sends the stored matches. */
@@ -83,8 +88,7 @@ public final class TailStream {
     }
 
     private void sendResult(Map<String, Object> row) {
-        onResult.run();
-        send("result", row);
+        send("result", toResult.apply(row));
         results++;
     }
 

@@ -85,9 +85,10 @@ Loki queries:
       summary: Get the limits and features for Logs Drilldown
       json: {limits: object, pattern_ingester_enabled: boolean, version: string}
     GET /loki/api/v1/tail:
-      summary: Follow a log query over a WebSocket
+      summary: Follow a log query over a WebSocket or as server-sent events
       query: {query: LogQl, start~: LokiTime, limit~: LokiLimit, delay_for~: {type: integer, minimum: 0, maximum: 5}}
       status: 101
+      otherResponses: {"200": {description: The request accepts text/event-stream and is no WebSocket handshake., produces: {text/event-stream: string}}}
     GET /loki/api/v1/status/buildinfo:
       summary: Get the version of Loki's API
       json: {version: string, revision: string, branch: string, buildDate: string, buildUser: string, goVersion: string}

@@ -36,7 +36,8 @@ class TailStreamTest {
         public void close() {}
     }
 
-    private final TailStream stream = new TailStream(new IdleSession(), out, () -> nanos, () -> {});
+    private final TailStream stream =
+            new TailStream(new IdleSession(), out, () -> nanos, row -> row);
 
     @Test
     void lineBreaksAndNonFiniteNumbersKeepAMessageValid() {

@@ -245,7 +245,12 @@ class RevokedKeysIT {
                                 root,
                                 key,
                                 "GET /loki/api/v1/tail?query=%7Bindex%3D%22main%22%7D",
-                                WEB_SOCKET));
+                                WEB_SOCKET),
+                        open(
+                                root,
+                                key,
+                                "GET /loki/api/v1/tail?query=%7Bindex%3D%22main%22%7D",
+                                "Accept: text/event-stream\r\n"));
         for (Socket tail : tails) assertThat(readUntil(tail, "before")).endsWith("before");
         return tails;
     }

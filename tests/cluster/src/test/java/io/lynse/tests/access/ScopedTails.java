@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 
 /** Checks that the endless routes keep a key's scope, for stored and for live events. */
 record ScopedTails(Api unlimited, Api limited) {
@@ -35,20 +36,30 @@ record ScopedTails(Api unlimited, Api limited) {
         for (Route route : table.routes()) {
             if (!route.traits().contains(Trait.ENDLESS)) continue;
             String path = route.path().text();
-            var received = new ConcurrentLinkedQueue<String>();
-            HttpClient client =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-            try {
-                ingest("stored-" + path.length());
-                if (path.startsWith("/loki/")) openWebSocket(client, route, received);
-                else openEventStream(client, route, received);
-                awaitText(received, "stored-" + path.length());
-                ingest("live-" + path.length());
-                awaitText(received, "live-" + path.length());
-                assertThat(String.join("", received)).as(path).doesNotContain(HIDDEN, SECRET);
-            } finally {
-                client.shutdownNow();
+            if (path.startsWith("/loki/")) {
+                String target = ScopeRequest.defaultFor("GET", route).target();
+                check("socket", (client, received) -> openWebSocket(client, target, received));
+                check("loki", (client, received) -> openEventStream(client, target, received));
+            } else {
+                check(
+                        "native-" + path.length(),
+                        (client, received) -> openEventStream(client, path, received));
             }
+        }
+    }
+
+    private void check(String name, BiConsumer<HttpClient, Queue<String>> open) throws IOException {
+        var received = new ConcurrentLinkedQueue<String>();
+        HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        try {
+            ingest("stored-" + name);
+            open.accept(client, received);
+            awaitText(received, "stored-" + name);
+            ingest("live-" + name);
+            awaitText(received, "live-" + name);
+            assertThat(String.join("", received)).as(name).doesNotContain(HIDDEN, SECRET);
+        } finally {
+            client.shutdownNow();
         }
     }
 
@@ -70,9 +81,10 @@ record ScopedTails(Api unlimited, Api limited) {
                 .untilAsserted(() -> assertThat(String.join("", received)).contains(text));
     }
 
-    private void openEventStream(HttpClient client, Route route, Queue<String> received) {
+    private void openEventStream(HttpClient client, String target, Queue<String> received) {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create(limited.base() + route.path().text()))
+                HttpRequest.newBuilder(URI.create(limited.base() + target))
+                        .header("Accept", "text/event-stream")
                         .header("Authorization", "Bearer " + limited.apiKey())
                         .build();
         var _ =
@@ -84,7 +96,7 @@ record ScopedTails(Api unlimited, Api limited) {
                                                 bytes -> received.add(new String(bytes, UTF_8)))));
     }
 
-    private void openWebSocket(HttpClient client, Route route, Queue<String> received) {
+    private void openWebSocket(HttpClient client, String target, Queue<String> received) {
         var listener =
                 new WebSocket.Listener() {
                     @Override
@@ -95,10 +107,7 @@ record ScopedTails(Api unlimited, Api limited) {
                         return null;
                     }
                 };
-        URI uri =
-                URI.create(
-                        limited.base().replace("http:", "ws:")
-                                + ScopeRequest.defaultFor("GET", route).target());
+        URI uri = URI.create(limited.base().replace("http:", "ws:") + target);
         client.newWebSocketBuilder()
                 .header("Authorization", "Bearer " + limited.apiKey())
                 .buildAsync(uri, listener)

@@ -393,6 +393,12 @@ abstract class LokiApiContract {
                 .isEqualTo(403);
         assertThat(TailClient.handshakeStatus(api, Map.of(), "rate({a=`b`}[1m])")).isEqualTo(400);
         assertError(client().send("tail", "query", logs.selector()), 400, "WebSocket");
+        String metricTail = "tail?" + LokiClient.encode("query", "rate({a=`b`}[1m])");
+        var eventStream = Map.of("Accept", "text/event-stream");
+        assertError(
+                api.send("GET", LokiClient.PREFIX + metricTail, eventStream, new byte[0]),
+                400,
+                "stream selector");
     }
 
     @Test
