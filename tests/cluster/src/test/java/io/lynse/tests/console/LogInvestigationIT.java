@@ -133,6 +133,9 @@ class LogInvestigationIT {
         browser.click(".output button", "Table")
                 .waitForText(".plain tbody tr:first-child", "web-03");
 
+        editor.type("timeout | top 1 host", Keys.ENTER).waitForText(".plain", "percent");
+        assertThat(browser.texts(".plain td")).endsWith("81.333");
+
         editor.type("vector(2) / 3", Keys.ENTER).waitForText(".plain", "0.667");
         assertThat(download("jsonl")).content().contains("\"value\":0.6666666666666666}");
         editor.type("vector(2) / 0", Keys.ENTER).waitForText(".plain", "NaN");

@@ -64,7 +64,7 @@ public final class BatchSender {
     }
 
     /** Sends a Loki push request. The server recognizes repeated entries by their content. */
-    IngestResult push(byte[] body, long entries) {
+    public IngestResult push(byte[] body, long entries) {
         return retry(() -> client.push(body, entries, headers));
     }
 

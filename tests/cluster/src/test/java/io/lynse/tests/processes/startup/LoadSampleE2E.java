@@ -76,6 +76,7 @@ class LoadSampleE2E {
                     .isEqualTo(5_000);
             JsonNode events = api.post("/api/v1/query", Map.of("q", "* | stats count")).json();
             assertThat(events.at("/data/rows/0/0").asInt()).isEqualTo(3_600);
+            assertThat(api.get("/loki/api/v1/label/pod/values").json().path("data")).hasSize(12);
         }
     }
 
