@@ -3,6 +3,8 @@ import * as logqlRequests from './logql-requests.js';
 import * as logql from './logql.js';
 import { aggregation, eventPrefix, hasOwnOrder, readsEvents, withFilter, withPattern } from './pipeline.js';
 import * as requests from './requests.js';
+import { isStoredEvent } from './rows.js';
+import { logqlTerms, nativeTerms } from './search-terms.js';
 
 /**
  * @typedef {object} Dialect
@@ -14,6 +16,8 @@ import * as requests from './requests.js';
  * @property {typeof readsEvents} readsEvents
  * @property {typeof hasOwnOrder} hasOwnOrder
  * @property {(query: string) => boolean} isOverTime
+ * @property {typeof nativeTerms} searchTerms
+ * @property {typeof isStoredEvent} hasSurroundings
  * @property {(query: string) => string | undefined} uncountedCommand the first command that the histogram does not reflect
  */
 
@@ -27,6 +31,8 @@ const NATIVE = {
   readsEvents,
   hasOwnOrder,
   isOverTime: (query) => aggregation(query).overTime,
+  searchTerms: nativeTerms,
+  hasSurroundings: isStoredEvent,
   uncountedCommand: (query) => eventPrefix(query).next?.command,
 };
 
@@ -40,6 +46,8 @@ const LOGQL = {
   readsEvents: (query) => !logql.isMetricQuery(query),
   hasOwnOrder: logql.isMetricQuery,
   isOverTime: logql.isMetricQuery,
+  searchTerms: logqlTerms,
+  hasSurroundings: () => true,
   uncountedCommand: () => undefined,
 };
 

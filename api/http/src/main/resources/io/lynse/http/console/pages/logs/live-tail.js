@@ -1,12 +1,11 @@
 import { html, nothing, render } from '../../vendor/lit-html.js';
-import { send } from '../../lib/api.js';
 import { formatCount } from '../../lib/format.js';
 import { parseJson } from '../../lib/json.js';
 import { currentKey } from '../../lib/key.js';
 import { badge, emptyState, errorState } from '../../lib/states.js';
+import { dialectOf } from './dialect.js';
 import { readEventStream } from './event-stream.js';
 import { EventTable } from './event-table.js';
-import { timeZone } from './time-range.js';
 
 const ROWS_MAX = 300;
 const STORED_EVENTS = 50;
@@ -26,6 +25,7 @@ const CLOSE_REASONS = {
  */
 export class LiveTail {
   element = document.createElement('div');
+  events;
   /** @type {string[]} The JSON of the events that are not rendered yet, oldest first. */
   #pending = [];
   /** @type {string[]} The JSON of the newest events, whether rendered or not. */
@@ -38,18 +38,20 @@ export class LiveTail {
   /** @type {unknown} */
   #failure;
   #frameRequested = false;
-  #table;
+  #requests;
   #onRestart;
 
   /**
    * @param {import('./requests.js').Search} search
    * @param {import('./event-table.js').EventActions} actions
+   * @param {() => import('./event-table.js').Display} display
    * @param {() => void} onRestart
    */
-  constructor(search, actions, onRestart) {
+  constructor(search, actions, display, onRestart) {
     Object.assign(this.element, { id: 'tail', className: 'stack' });
     this.#onRestart = onRestart;
-    this.#table = new EventTable({ ...actions, onExpand: () => this.#setPaused(true) });
+    this.#requests = dialectOf(search.query).requests;
+    this.events = new EventTable({ ...actions, onExpand: () => this.#setPaused(true) }, display);
     this.#render();
     this.#read(search);
   }
@@ -64,8 +66,7 @@ export class LiveTail {
     const signal = AbortSignal.any([search.signal, renewed.signal]);
     let repeated = [...this.#newest];
     try {
-      const params = { q: search.query, count: STORED_EVENTS, timezone: timeZone() };
-      const response = await send('/api/v1/tail', { params, signal });
+      const response = await this.#requests.openTail({ ...search, signal }, STORED_EVENTS);
       this.#status = 'Live';
       this.#requestFrame();
       const key = currentKey();
@@ -120,7 +121,7 @@ export class LiveTail {
   }
 
   #render() {
-    if (!this.#paused) this.#table.prepend(this.#pending.splice(0).map(parseJson), ROWS_MAX);
+    if (!this.#paused) this.events.prepend(this.#pending.splice(0).map(this.#requests.tailRow), ROWS_MAX);
     const isLive = this.#status === 'Live';
     const waiting = emptyState('Waiting for events.', 'Matching events appear here as they arrive.');
     const newer = this.#paused ? `, ${formatCount(this.#received - this.#receivedAtPause)} since the pause` : '';
@@ -133,7 +134,7 @@ export class LiveTail {
           ${this.#received > ROWS_MAX ? html`<span class="muted">Only the newest ${ROWS_MAX} are kept.</span>` : nothing}
         </div>
         ${this.#failure ? errorState(this.#failure, this.#onRestart) : nothing}
-        ${this.#received > 0 ? this.#table.element : isLive ? waiting : nothing}
+        ${this.#received > 0 ? this.events.element : isLive ? waiting : nothing}
       `,
       this.element,
     );

@@ -2,7 +2,8 @@
 import { ApiError, send } from '../../lib/api.js';
 import { parseJson } from '../../lib/json.js';
 import { histogramBuckets } from './chart-data.js';
-import { isMetricQuery, withStage } from './logql.js';
+import { setStreamLabels } from './label-set.js';
+import { isMetricQuery, selector, withStage } from './logql.js';
 import { ALL_STREAMS } from './pipeline.js';
 import { fetchInterval, SAMPLE_EVENTS, TOP_VALUES } from './requests.js';
 import { fieldNames } from './rows.js';
@@ -14,12 +15,16 @@ import { bucketSpan } from './time-range.js';
 /** @typedef {Record<string, string>} Labels */
 /** @typedef {[seconds: number, value: string]} Sample */
 /** @typedef {{labels: Labels, samples: Sample[]}} Series */
-/** @typedef {{nanos: bigint, line: string, labels: Labels}} Entry */
+/** @typedef {{stream: Labels, values: [string, string, {structuredMetadata?: Labels, parsed?: Labels}?][]}} Stream */
+/** @typedef {{nanos: bigint, line: string, stream: Labels, labels: Labels}} Entry `labels` includes those of `stream`. */
 /** @typedef {{store_gets: number, store_bytes: number}} StoreReads the sum over the requests of one result */
 
 /** The largest `limit` that the Loki API accepts. */
 const PAGE_ENTRIES_MAX = 5000;
 const PATTERNS_MAX = 300;
+
+/** The Loki API needs both ends of a range, at most 292 years apart. */
+const ALL_TIME = { start: '1970-01-01T00:00:00Z', end: '2260-01-01T00:00:00Z' };
 
 /** With this header, an entry also has the stored fields of its event. */
 const ALL_LABELS = { 'X-Loki-Response-Encoding-Flags': 'categorize-labels' };
@@ -122,6 +127,24 @@ export async function fetchTopValues(search, field) {
   return { values, partial: false };
 }
 
+/** @type {typeof import('./requests.js').fetchByLabels} */
+export async function fetchByLabels(labels, { from = ALL_TIME.start, to = ALL_TIME.end, take, limit }, signal) {
+  const form = { query: selector(labels), start: from, end: to, limit: String(limit), direction: take === 'newest' ? 'backward' : 'forward' };
+  const entries = toEntries((await call('query_range', form, signal)).data.result);
+  if (take === 'newest') entries.reverse();
+  return entries.sort((a, b) => Number(a.nanos - b.nanos)).map(entryRow);
+}
+
+/** @type {typeof import('./requests.js').openTail} */
+export function openTail({ query, signal }, count) {
+  return send('/loki/api/v1/tail', { params: { query, limit: count }, headers: { ...ALL_LABELS, Accept: 'text/event-stream' }, signal });
+}
+
+/** @type {typeof import('./requests.js').tailRow} */
+export function tailRow(data) {
+  return entryRow(toEntries(parseJson(data).streams)[0]);
+}
+
 /**
  * Returns the names of the stream labels, or the values of one label.
  * @param {Search} search its query is a selector
@@ -145,13 +168,8 @@ async function fetchEntries(search, count, reads) {
   /** @type {Entry[]} */
   const entries = [];
   for (;;) {
-    /** @type {{stream: Labels, values: [string, string, {structuredMetadata?: Labels, parsed?: Labels}?][]}[]} */
     const streams = (await call('query_range', { query: search.query, ...range, limit: String(limit) }, search.signal, reads)).data.result;
-    const page = streams
-      .flatMap(({ stream, values }) =>
-        values.map(([time, line, more]) => ({ nanos: BigInt(time), line, labels: { ...stream, ...more?.structuredMetadata, ...more?.parsed } })),
-      )
-      .sort((a, b) => Number(b.nanos - a.nanos));
+    const page = toEntries(streams).sort((a, b) => Number(b.nanos - a.nanos));
     if (page.length < limit || entries.length + page.length >= count) return [...entries, ...page];
     // The page may lack some entries of its oldest timestamp, so the next page reads all of those again.
     const oldest = page[page.length - 1].nanos;
@@ -219,9 +237,18 @@ function toResult(type, all, limit, started, reads) {
   return { type, columns: fieldNames(rows), rows, hasMore: all.length > limit, meta: { took_ms: performance.now() - started, ...reads } };
 }
 
+/** @type {(streams: Stream[]) => Entry[]} */
+function toEntries(streams) {
+  return streams.flatMap(({ stream, values }) =>
+    values.map(([time, line, more]) => ({ nanos: BigInt(time), line, stream, labels: { ...stream, ...more?.structuredMetadata, ...more?.parsed } })),
+  );
+}
+
 /** @param {Entry} entry */
-function entryRow({ nanos, line, labels }) {
-  return { _time: exactTimestamp(nanos), _raw: line, ...renameReserved(labels, ['_time', '_raw']) };
+function entryRow({ nanos, line, stream, labels }) {
+  const row = { _time: exactTimestamp(nanos), _raw: line, ...renameReserved(labels, ['_time', '_raw']) };
+  setStreamLabels(row, stream);
+  return row;
 }
 
 /** @param {Series[]} series */

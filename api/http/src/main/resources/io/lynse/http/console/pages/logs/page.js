@@ -1,4 +1,4 @@
-// The Logs page. Every action changes the URL, and every change of the URL starts a search and aborts the previous one.
+// The Logs page. Every action changes the URL. Unless only the layout changes, that starts a search and aborts the previous one.
 import { html, nothing, render } from '../../vendor/lit-html.js';
 import { addToHistory } from '../../lib/query-history.js';
 import { emptyState, errorState } from '../../lib/states.js';
@@ -16,7 +16,7 @@ import { Results } from './results.js';
 import { Surroundings } from './surroundings.js';
 import { TimePicker } from './time-picker.js';
 import { withFixedStart } from './time-range.js';
-import { fromParams, toParams } from './url-state.js';
+import { differsOnlyInLayout, fromParams, toParams } from './url-state.js';
 import { writeNotice } from './write-notice.js';
 
 /** @typedef {import('./url-state.js').UrlState} UrlState */
@@ -36,6 +36,8 @@ const VIEWS = [
 export function mount(root, route) {
   let state = fromParams(route.params);
   let running = new AbortController();
+  /** @type {RegExp[]} */
+  let terms = [];
 
   /** @param {Partial<UrlState>} [change] */
   const navigate = (change) => route.navigate(toParams({ ...state, query: queryBox.value, ...change }));
@@ -57,10 +59,18 @@ export function mount(root, route) {
   const timePicker = new TimePicker(setRange);
   const histogram = new Histogram(setRange, route.signal);
   const fields = new FieldList(addFilter);
-  const surroundings = new Surroundings(addFilter, route.signal);
+  /** @returns {import('./event-table.js').Display} */
+  const display = () => ({ columns: state.columns, wrap: state.wrap, terms, hasSurroundings: dialectOf(state.query).hasSurroundings });
+  const surroundings = new Surroundings(addFilter, display, route.signal);
   /** @type {Required<import('./event-table.js').EventActions>} */
-  const eventActions = { onFilter: addFilter, onSurroundings: (event) => surroundings.show(event) };
-  const results = new Results({ ...eventActions, onRange: setRange, onPattern: showPattern, onRetry: search }, route.signal);
+  const eventActions = {
+    onFilter: addFilter,
+    onSurroundings: (event) => surroundings.show(event, dialectOf(state.query)),
+    onLayout: (change) => route.navigate(toParams({ ...state, ...change }), { replace: true }),
+  };
+  const results = new Results({ ...eventActions, onRange: setRange, onPattern: showPattern, onRetry: search }, display, route.signal);
+  /** @type {LiveTail | undefined} */
+  let tail;
   /** @type {unknown} */
   let content = results.element;
 
@@ -112,6 +122,7 @@ export function mount(root, route) {
   async function search() {
     running.abort();
     running = new AbortController();
+    tail = undefined;
     state = fromParams(route.params);
     surroundings.close();
     library.close();
@@ -145,17 +156,14 @@ export function mount(root, route) {
     }
     if (state.query.trim()) addToHistory({ q: state.query, ...state.range, time: Date.now() });
     const view = currentView();
-    if (view === 'tail' && isLogql(state.query)) {
-      // Loki's tail is a WebSocket, on which a browser cannot send the API key.
-      showOnly(emptyState('The live tail needs a native query.', html`For example, <code>from main level=error</code>.`));
-      return;
-    }
-    if (view === 'patterns' && isMetricQuery(state.query)) {
+    terms = dialect.searchTerms(request.query);
+    if ((view === 'patterns' || view === 'tail') && isMetricQuery(state.query)) {
       showOnly(emptyState('This view needs a log query.', 'Remove the functions around the selector.'));
       return;
     }
     if (view === 'tail') {
-      showOnly(new LiveTail(request, eventActions, search).element);
+      tail = new LiveTail(request, eventActions, display, search);
+      showOnly(tail.element);
       return;
     }
     const hasEvents = dialect.readsEvents(request.query);
@@ -174,6 +182,11 @@ export function mount(root, route) {
     else showOnly(results.element);
   }
 
-  route.onChange(search);
+  route.onChange((params) => {
+    const next = fromParams(params);
+    if (!differsOnlyInLayout(state, next)) return void search();
+    state = { ...state, columns: next.columns, wrap: next.wrap };
+    (tail ?? results).events.refresh();
+  });
   search();
 }

@@ -1,6 +1,7 @@
 import { html } from '../../vendor/lit-html.js';
 import { formatCount } from '../../lib/format.js';
-import { fieldText } from './rows.js';
+import { stripAnsi } from './ansi.js';
+import { cellText, fieldText } from './rows.js';
 
 /** The server writes these for a variable token, and for a header of any length. LogQL has `<_>` for both. */
 const WILDCARD = /(<\*\*?>|<_>)/;
@@ -15,14 +16,14 @@ export function patternTable(rows, onSelect) {
   /** @param {import('./rows.js').Row} row */
   const line = (row) => {
     const pattern = fieldText(row, 'pattern');
-    const parts = pattern.split(WILDCARD).map((part, i) => (i % 2 === 0 ? part : html`<span class="wildcard">${part}</span>`));
+    const parts = stripAnsi(pattern).split(WILDCARD).map((part, i) => (i % 2 === 0 ? part : html`<span class="wildcard">${part}</span>`));
     return html`
       <tr>
         <td class="number">${formatCount(Number(row.count))}</td>
         <td class="number">${Number(row.percent).toFixed(1)}%</td>
         <td>
           <button class="quiet pattern mono" title="Show the events of this pattern" @click=${() => onSelect(pattern)}>${parts}</button>
-          <div class="muted mono truncate">${fieldText(row, 'example').slice(0, EXAMPLE_CHARS_MAX)}</div>
+          <div class="muted mono truncate">${cellText(row, 'example').slice(0, EXAMPLE_CHARS_MAX)}</div>
         </td>
       </tr>
     `;

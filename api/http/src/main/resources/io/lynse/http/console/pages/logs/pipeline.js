@@ -121,6 +121,23 @@ export function eventPrefix(query) {
 }
 
 /**
+ * Returns the text of each search, without the definitions before it, and up to its first subsearch.
+ * @param {string} query
+ * @returns {string[]}
+ */
+export function searchTexts(query) {
+  return stages(query)
+    .filter(({ command }) => command === 'search')
+    .map(({ text }) => {
+      let start = 0;
+      while (matchAt(DEFINITION_START, text, start)) start = find(text, start, ';', SEARCH_PIECE) + 1;
+      let end = start;
+      while (end < text.length && !matchAt(SUBSEARCH_START, text, end)) end += matchAt(SEARCH_PIECE, text, end).length;
+      return text.slice(start, end);
+    });
+}
+
+/**
  * Returns whether a command of the query decides which rows come first.
  * @param {string} query
  * @returns {boolean}

@@ -1,20 +1,21 @@
 // The Logs page's calls to the log API.
-import { ApiError, get, post } from '../../lib/api.js';
+import { ApiError, get, post, send } from '../../lib/api.js';
+import { parseJson } from '../../lib/json.js';
 import { histogramBuckets } from './chart-data.js';
 import { LEVEL_FIELDS } from './levels.js';
-import { codeUpTo, eventPrefix, hasOwnOrder, quote, quoteName, withoutWrite } from './pipeline.js';
+import { ALL_STREAMS, codeUpTo, eventPrefix, hasOwnOrder, quote, quoteName, withoutWrite } from './pipeline.js';
 import { fieldText, toResult } from './rows.js';
-import { bucketSpan, nextNanosecond, resolve, timeZone } from './time-range.js';
+import { bucketSpan, resolve, timeZone } from './time-range.js';
 
 /** @typedef {import('./rows.js').Result} Result */
 /** @typedef {import('./rows.js').Row} Row */
 /** @typedef {import('./time-range.js').Interval} Interval */
 /** @typedef {{query: string, range: import('./time-range.js').TimeRange, signal: AbortSignal}} Search */
+/** @typedef {{from?: string, to?: string, take: 'oldest' | 'newest', limit: number}} Slice The events at one end of a range. */
 /** @typedef {{message: string, suggestion?: string}} QueryProblem */
 /** @typedef {{interval: Interval, span: {text: string, millis: number}, partial: boolean} & ReturnType<typeof histogramBuckets>} Counts */
 
 export const SAMPLE_EVENTS = 200;
-const SIMULTANEOUS_EVENTS_MAX = 5000;
 export const TOP_VALUES = 10;
 const HISTOGRAM_ROWS_MAX = 10_000;
 
@@ -39,32 +40,37 @@ export function fetchPatterns(search, limit) {
 }
 
 /**
- * Returns an event and its neighbors from the same stream, host and source, oldest first.
- * @param {Row} event
- * @param {number} lines on each side
+ * Returns events that have the given labels.
+ * @param {import('./label-set.js').LabelSet} labels
+ * @param {Slice} slice
  * @param {AbortSignal} signal
- * @returns {Promise<{rows: Row[], position: number, hasMore: boolean}>} the event's position is -1 if it was not found
+ * @returns {Promise<Row[]>} oldest first
  */
-export async function fetchSurroundings(event, lines, signal) {
-  const same = (/** @type {string} */ field) => (field in event ? `${field} = ${quote(fieldText(event, field))}` : `isnull(${field})`);
-  const origin = `from ${quote(fieldText(event, 'index'))} | where ${same('host')} and ${same('_source')}`;
-  /** @type {(command: string, limit: number, from?: string, to?: string) => Promise<Row[]>} */
-  const read = async (command, limit, from, to) =>
-    toResult(await post('/api/v1/query', { q: `${origin} | ${command} ${limit}`, from, to, limit }, signal)).rows;
-  const time = fieldText(event, '_time');
-  const later = nextNanosecond(time);
-  // Many lines can have the same time, and the event can be any of them.
-  const [before, simultaneous, after] = await Promise.all([
-    read('tail', lines + 1, undefined, time),
-    read('head', SIMULTANEOUS_EVENTS_MAX, time, later),
-    read('head', lines + 1, later),
-  ]);
-  const found = simultaneous.findIndex((row) => row._raw === event._raw);
-  const all = [...before, ...simultaneous, ...(simultaneous.length < SIMULTANEOUS_EVENTS_MAX ? after : [])];
-  const center = before.length + Math.max(found, 0);
-  const start = Math.max(center - lines, 0);
-  const rows = all.slice(start, center + lines + 1);
-  return { rows, position: found < 0 ? -1 : center - start, hasMore: rows.length < all.length };
+export async function fetchByLabels(labels, { from, to, take, limit }, signal) {
+  const stream = labels.get('index');
+  const tests = [...labels]
+    .filter(([name]) => name !== 'index')
+    .map(([name, value]) => `| where ${value ? `${quoteName(name)} = ${quote(value)}` : `coalesce(${quoteName(name)}, "") = ""`}`);
+  const q = [stream ? `from ${quote(stream)}` : ALL_STREAMS, ...tests, `| ${take === 'newest' ? 'tail' : 'head'} ${limit}`].join(' ');
+  return toResult(await post('/api/v1/query', { q, from, to, limit }, signal)).rows;
+}
+
+/**
+ * Starts a live tail, whose response is an event stream.
+ * @param {Search} search
+ * @param {number} count the number of stored events to send first
+ * @returns {Promise<Response>}
+ */
+export function openTail({ query, signal }, count) {
+  return send('/api/v1/tail', { params: { q: query, count, timezone: timeZone() }, signal });
+}
+
+/**
+ * @param {string} data of a tail's message `result`
+ * @returns {Row}
+ */
+export function tailRow(data) {
+  return parseJson(data);
 }
 
 /**

@@ -16,6 +16,12 @@ import { absoluteRange } from './time-range.js';
 /** @typedef {import('./requests.js').Search} Search */
 /** @typedef {import('./rows.js').Result} Result */
 /** @typedef {'table' | 'chart' | 'patterns'} View */
+/**
+ * @typedef {object} ResultActions
+ * @property {(range: import('./time-range.js').TimeRange) => void} onRange
+ * @property {(pattern: string) => void} onPattern
+ * @property {() => void} onRetry
+ */
 
 const PAGE_ROWS = 100;
 const TABLE_ROWS_MAX = 2000;
@@ -23,25 +29,21 @@ const TABLE_ROWS_MAX = 2000;
 /** The result of a query, as a table or a chart, or the patterns of its events. */
 export class Results {
   element = document.createElement('div');
-  #events;
+  events;
   #lines;
   #onPattern;
   #onRetry;
 
   /**
-   * @param {object} actions
-   * @param {import('./filter-buttons.js').OnFilter} actions.onFilter
-   * @param {(range: import('./time-range.js').TimeRange) => void} actions.onRange
-   * @param {(event: import('./rows.js').Row) => void} actions.onSurroundings
-   * @param {(pattern: string) => void} actions.onPattern
-   * @param {() => void} actions.onRetry
+   * @param {import('./event-table.js').EventActions & ResultActions} actions
+   * @param {() => import('./event-table.js').Display} display
    * @param {AbortSignal} signal
    */
-  constructor({ onFilter, onRange, onSurroundings, onPattern, onRetry }, signal) {
+  constructor({ onRange, onPattern, onRetry, ...eventActions }, display, signal) {
     this.#onPattern = onPattern;
     this.#onRetry = onRetry;
     Object.assign(this.element, { id: 'results', className: 'stack' });
-    this.#events = new EventTable({ onFilter, onSurroundings });
+    this.events = new EventTable(eventActions, display);
     /** @type {(from: number, to: number) => void} */
     const onZoom = (from, to) => onRange(absoluteRange({ start: from * 1000, end: to * 1000 }));
     this.#lines = new TimeChart({ label: 'The result over time', height: 320, onZoom }, signal);
@@ -85,17 +87,19 @@ export class Results {
       return html`${result.hasMore && result.type !== 'events' ? incomplete : nothing}${resultChart(result, search.query, this.#lines)}`;
     }
     const isEventList = result.type === 'events' && result.columns.includes('_raw') && result.columns.includes('_time');
-    if (isEventList) this.#events.replace(result.rows);
+    if (isEventList) this.events.replace(result.rows);
     const loadMore = () => this.element.ariaBusy !== 'true' && this.load(pinned(search, result), view, Math.min(limit * 2, TABLE_ROWS_MAX));
     const more =
       limit < TABLE_ROWS_MAX
         ? html`<button id="more-rows" @click=${loadMore}>Show more</button>`
         : html`<span>The table is full. To see other rows, narrow the query or the time range.</span>`;
     const table =
-      view === 'patterns' ? patternTable(result.rows, this.#onPattern) : isEventList ? this.#events.element : columnTable(result, search.query);
+      isEventList && view !== 'patterns'
+        ? this.events.element
+        : html`<div class="scroll">${view === 'patterns' ? patternTable(result.rows, this.#onPattern) : columnTable(result, search.query)}</div>`;
     const noun = view === 'patterns' ? 'pattern' : 'row';
     return html`
-      <div class="scroll">${table}</div>
+      ${table}
       <div class="row">
         <span class="muted grow" id="row-count" role="status">
           ${count} ${noun}${result.rows.length === 1 ? '' : 's'}${view === 'patterns' || dialectOf(search.query).hasOwnOrder(search.query) ? '' : ', newest first'},

@@ -1,5 +1,6 @@
 // The rows of a result, and how their values become text.
 import { toJson } from '../../lib/json.js';
+import { stripAnsi } from './ansi.js';
 import { LEVEL_FIELDS, levelName } from './levels.js';
 import { localTime } from './time-range.js';
 
@@ -101,7 +102,7 @@ export function rounded(value) {
 }
 
 /**
- * Returns a value for a table cell, with `_time` in the browser's time zone.
+ * Returns a value for a table cell, without color codes, and with `_time` in the browser's time zone.
  * @param {Row} row
  * @param {string} field
  * @returns {string}
@@ -109,5 +110,5 @@ export function rounded(value) {
 export function cellText(row, field) {
   const text = fieldText(row, field);
   const isTime = field === '_time' && /^\d{4}-\d\d-\d\dT/.test(text);
-  return (isTime && localTime(Date.parse(text)).replace('T', ' ')) || text;
+  return (isTime && localTime(Date.parse(text)).replace('T', ' ')) || stripAnsi(text);
 }

@@ -14,7 +14,7 @@ export function writeNotice({ query, range }) {
     <div id="write-notice" class="notice warning stack" role="alert">
       <strong>This query changes stored data, so the console does not run it.</strong>
       <p>Run <code>delete</code> with <code>lynse delete-events</code>, and other commands with <code>lynse query</code>.</p>
-      ${preview === null ? nothing : html`<a href=${link('logs', toParams({ query: preview, range, view: 'auto' }))}>Show the rows that it selects</a>`}
+      ${preview === null ? nothing : html`<a href=${link('logs', toParams({ query: preview, range, view: 'auto', columns: undefined, wrap: true }))}>Show the rows that it selects</a>`}
     </div>
   `;
 }
