@@ -106,6 +106,20 @@ public final class FormatGate {
         if (uri.isPresent()) throw outdated(level, group, uri.get());
     }
 
+    /**
+     * Refuses a read while a member of the group is known to lack a level. The read needs no
+     * finalization, because it stores nothing.
+     *
+     * @param feature names what needs the level, for the error message
+     * @throws LynseException Unavailable, with an outdated member
+     */
+    public void requireOnEveryMember(FormatLevel level, ShardGroupId group, String feature) {
+        for (var member : authority.image().group(group).members()) {
+            if (health.formatLevel(member.uri()).orElse(level.number()) < level.number())
+                throw outdated(level, feature, member.uri() + " of shard group " + group);
+        }
+    }
+
     /** Returns whether a member of the group is known to lack a level. Records nothing. */
     public boolean hasOutdatedMember(FormatLevel level, ShardGroupId group) {
         return authority.image().group(group).members().stream()
@@ -264,9 +278,13 @@ public final class FormatGate {
     }
 
     private static LynseException outdated(FormatLevel level, String process) {
+        return outdated(level, level.description(), process);
+    }
+
+    private static LynseException outdated(FormatLevel level, String feature, String process) {
         return unavailable(
                 "%s runs a version without %s; upgrade that node to release %s or later"
-                        .formatted(process, level.description(), level.release()));
+                        .formatted(process, feature, level.release()));
     }
 
     private static LynseException unavailable(String reason) {

@@ -15,6 +15,7 @@ import io.lynse.model.request.Deadline;
 import io.lynse.model.request.ReadContext;
 import io.lynse.model.row.Ids;
 import io.lynse.model.score.Candidates;
+import io.lynse.model.score.FormulaScorer;
 import io.lynse.model.score.QueryVector;
 import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.score.VectorScorer;
@@ -58,6 +59,12 @@ public final class ScoreService {
         Map<ShardGroupId, List<ScoreRequest>> calls = split(collection, request);
         if (calls.isEmpty()) return Hits.NONE;
         List<ShardGroupId> targets = List.copyOf(calls.keySet());
+        if (request.scorer() instanceof FormulaScorer scorer
+                && scorer.formula().usesNewerOperators()) {
+            for (ShardGroupId group : targets)
+                gate.requireOnEveryMember(
+                        FormatLevel.TENANTS, group, "the operators max, min and acosh");
+        }
         var results =
                 groups.inParallel(
                         targets,

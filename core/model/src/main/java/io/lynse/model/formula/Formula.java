@@ -74,6 +74,16 @@ public record Formula(Term root) {
         return conditions;
     }
 
+    /** Returns whether the formula uses max, min or acosh, which release 0.6.0 refuses. */
+    public boolean usesNewerOperators() {
+        return terms().stream()
+                .anyMatch(
+                        term ->
+                                term instanceof Term.Extremum
+                                        || (term instanceof Term.Unary unary
+                                                && unary.function() == Term.Unary.Function.ACOSH));
+    }
+
     private static void collect(Term term, int depth, Size size, List<Term> into) {
         size.addTerm(depth);
         into.add(term);

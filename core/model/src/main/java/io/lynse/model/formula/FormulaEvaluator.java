@@ -64,6 +64,7 @@ public final class FormulaEvaluator {
                 yield sum;
             }
             case Term.Product(List<Term> factors) -> product(factors);
+            case Term.Extremum extremum -> extremum(extremum);
             case Term.Quotient quotient -> quotient(quotient);
             case Term.Power power -> power(value(power.base()), value(power.exponent()));
             case Term.Unary unary -> apply(unary.function(), value(unary.argument()));
@@ -96,6 +97,16 @@ public final class FormulaEvaluator {
         return product;
     }
 
+    private double extremum(Term.Extremum extremum) {
+        boolean isMax = extremum.kind() == Term.Extremum.Kind.MAX;
+        double result = isMax ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+        for (Term operand : extremum.operands()) {
+            double value = value(operand);
+            result = isMax ? Math.max(result, value) : Math.min(result, value);
+        }
+        return result;
+    }
+
     private double quotient(Term.Quotient quotient) {
         double dividend = value(quotient.dividend());
         if (dividend == 0) return 0;
@@ -121,10 +132,20 @@ public final class FormulaEvaluator {
                     case EXP -> StrictMath.exp(x);
                     case LOG10 -> StrictMath.log10(x);
                     case LN -> StrictMath.log(x);
+                    case ACOSH -> acosh(x);
                 };
         if (!Double.isFinite(result))
             throw notFinite(function.name().toLowerCase(Locale.ROOT) + "(" + x + ")");
         return result;
+    }
+
+    /**
+     * Computes {@code ln(x + sqrt(x * x - 1))} in a form that is precise near 1 and has no square.
+     */
+    private static double acosh(double x) {
+        return 2
+                * StrictMath.log1p(
+                        StrictMath.sqrt((x - 1) / 2) + (StrictMath.sqrt((x + 1) / 2) - 1));
     }
 
     private double decay(Term.Decay decay) {

@@ -40,6 +40,8 @@ public final class FormulaSyntax {
                     Map.entry("where", List.of()),
                     Map.entry("sum", List.of()),
                     Map.entry("mult", List.of()),
+                    Map.entry("max", List.of()),
+                    Map.entry("min", List.of()),
                     Map.entry("div", List.of(BY_ZERO)),
                     Map.entry("pow", List.of()),
                     Map.entry("neg", List.of()),
@@ -48,6 +50,7 @@ public final class FormulaSyntax {
                     Map.entry("exp", List.of()),
                     Map.entry("log10", List.of()),
                     Map.entry("ln", List.of()),
+                    Map.entry("acosh", List.of()),
                     Map.entry("lin_decay", DECAY_OPTIONS),
                     Map.entry("exp_decay", DECAY_OPTIONS),
                     Map.entry("gauss_decay", DECAY_OPTIONS));
@@ -85,6 +88,10 @@ public final class FormulaSyntax {
             case "where" -> new Term.Matches(new Condition(string(object, operator)));
             case "sum" -> new Term.Sum(terms(object, operator, depth));
             case "mult" -> new Term.Product(terms(object, operator, depth));
+            case "max", "min" ->
+                    new Term.Extremum(
+                            Term.Extremum.Kind.valueOf(upper(operator)),
+                            terms(object, operator, depth));
             case "div", "pow" -> {
                 List<Term> pair = terms(object, operator, depth);
                 if (pair.size() != 2) throw mustBe(operator, "an array of two expressions");
@@ -195,6 +202,7 @@ public final class FormulaSyntax {
             case Term.Matches(Condition where) -> Map.of("where", where.text());
             case Term.Sum _ -> Map.of("sum", operands);
             case Term.Product _ -> Map.of("mult", operands);
+            case Term.Extremum extremum -> Map.of(lower(extremum.kind()), operands);
             case Term.Quotient(_, _, Double byZero) ->
                     byZero == null
                             ? Map.of("div", operands)

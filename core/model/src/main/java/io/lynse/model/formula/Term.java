@@ -80,6 +80,19 @@ public sealed interface Term {
         }
     }
 
+    /** The largest or the smallest operand. Every operand is evaluated. */
+    record Extremum(Kind kind, List<Term> operands) implements Term {
+        public enum Kind {
+            MAX,
+            MIN
+        }
+
+        public Extremum {
+            if (operands.isEmpty()) throw Formula.invalid("max and min need at least one operand");
+            operands = List.copyOf(operands);
+        }
+    }
+
     /**
      * If the dividend is 0, the value is 0, and the divisor is not evaluated.
      *
@@ -110,7 +123,8 @@ public sealed interface Term {
             SQRT,
             EXP,
             LOG10,
-            LN
+            LN,
+            ACOSH
         }
 
         @Override
