@@ -13,6 +13,8 @@ import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -29,6 +31,11 @@ public final class ProtobufMessages {
     public interface UnknownParts {
         /** Receives the enclosing type and the number of a field, unless the number is reserved. */
         default void onField(Descriptor type, int number) {}
+
+        /** Returns the type as which the first pass reads an unknown field, or null to skip it. */
+        default @Nullable Descriptor contentType(Descriptor type, int number) {
+            return null;
+        }
 
         /** Receives a value of an enum field that is not packed. */
         default void onEnumValue(FieldDescriptor field, int number) {}
@@ -94,20 +101,25 @@ public final class ProtobufMessages {
                 total += NUMBER_BYTES;
                 continue;
             }
-            if (field == null
-                    || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-                if (!in.skipField(tag)) throw new InvalidProtocolBufferException("invalid tag");
-                total += NUMBER_BYTES;
-                continue;
-            }
-            int length = in.readRawVarint32();
-            if (field.getType() == FieldDescriptor.Type.MESSAGE) {
-                int outer = in.pushLimit(length);
-                total += heapBytes(field.getMessageType(), in, depth + 1, unknown);
+            Descriptor content =
+                    field == null
+                            ? unknown.contentType(type, number)
+                            : field.getType() == FieldDescriptor.Type.MESSAGE
+                                    ? field.getMessageType()
+                                    : null;
+            boolean hasLength =
+                    WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            if (hasLength && content != null) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                total += heapBytes(content, in, depth + 1, unknown);
                 in.popLimit(outer);
-            } else {
+            } else if (hasLength && field != null) {
+                int length = in.readRawVarint32();
                 in.skipRawBytes(length);
                 total += OBJECT_BYTES + (long) length * expansion(field);
+            } else {
+                if (!in.skipField(tag)) throw new InvalidProtocolBufferException("invalid tag");
+                total += NUMBER_BYTES;
             }
         }
         return total;

@@ -55,6 +55,15 @@ public final class QdrantErrors {
                 400, "unsupported", "Bad request: Lynse does not support " + feature);
     }
 
+    /** Returns the error for a part of a gRPC request that only a newer client can send. */
+    public static HttpRejection newer(String part) {
+        return unsupported(part + ", which is newer than Qdrant 1.19");
+    }
+
+    public static HttpRejection unknownField(String messageType, int number) {
+        return newer("field " + number + " of the message " + messageType);
+    }
+
     /** Verifies that an unsigned number is at least {@code min}. */
     public static void requireAtLeast(String field, long value, long min) {
         if (Long.compareUnsigned(value, min) < 0) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import io.lynse.qdrant.model.JsonValues;
+import io.lynse.qdrant.model.NewerHints;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Common.Filter;
@@ -51,8 +52,7 @@ final class RequestReader {
             Map.of(
                     "Query", List.of("text", "dbsf"),
                     "QueryPoints", List.of("with_prefetch_scores"),
-                    "QueryBatchPoints", List.of("on_error"),
-                    "SearchParams", List.of("max_sparse_dims"));
+                    "QueryBatchPoints", List.of("on_error"));
 
     private RequestReader() {}
 
@@ -176,6 +176,8 @@ final class RequestReader {
                 target.addRepeatedField(field, entry.build());
             }
         } else if (!field.isRepeated()) {
+            if (field.getType() == FieldDescriptor.Type.ENUM
+                    && NewerHints.isEnumValue(field.getEnumType(), json.string())) return;
             target.setField(field, value(target, field, json));
         } else if (json.isObject() && acceptsSingleElement(field)) {
             target.addRepeatedField(field, value(target, field, json));

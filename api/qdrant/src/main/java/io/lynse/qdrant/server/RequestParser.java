@@ -5,37 +5,28 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
-import io.lynse.http.error.HttpRejection;
 import io.lynse.http.grpc.ProtobufMessages;
 import io.lynse.memory.RequestMemory;
+import io.lynse.qdrant.model.NewerField;
+import io.lynse.qdrant.model.NewerHints;
 import io.lynse.qdrant.model.QdrantErrors;
-import io.lynse.qdrant.model.TenantFilterSetting;
 import io.lynse.qdrant.model.UnknownEnums;
-import io.lynse.qdrant.snapshot.Snapshots;
-import io.qdrant.client.grpc.Collections.Datatype;
-import io.qdrant.client.grpc.Collections.TurboQuantBitSize;
 import io.qdrant.client.grpc.JsonWithInt.NullValue;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Set;
 
 /**
- * Parses one protobuf request. Most fields and enum values of newer clients are refused, because
- * the request could mean something else without them.
+ * Parses one protobuf request. Unknown fields and enum values are refused, because the request
+ * could mean something else without them. {@link NewerField} and {@link NewerHints} list the
+ * exceptions.
  */
 final class RequestParser implements ProtobufMessages.UnknownParts {
-    /** Turbo8, Turbo16 and Bits8 only select a compression, so the default can replace them. */
-    private static final Map<EnumDescriptor, Set<Integer>> REPLACEABLE_VALUES =
-            Map.of(
-                    Datatype.getDescriptor(),
-                    Set.of(5, 6),
-                    TurboQuantBitSize.getDescriptor(),
-                    Set.of(4));
-
     private final boolean isForwarded;
     private boolean hasReplaceableValue;
-    private boolean hasTenantFilterSetting;
+    private boolean hasHint;
+    private boolean hasNewerField;
 
     private RequestParser(boolean isForwarded) {
         this.isForwarded = isForwarded;
@@ -52,33 +43,40 @@ final class RequestParser implements ProtobufMessages.UnknownParts {
 
     private Message parse(Message prototype, ByteBuffer bytes, RequestMemory memory) {
         Message request = ProtobufMessages.parse(prototype, bytes, memory, this);
-        return hasReplaceableValue ? UnknownEnums.clear(request) : request;
+        if (hasReplaceableValue) request = UnknownEnums.clear(request);
+        // The parser keeps all unknown fields or none, and a stored hint would grow with each
+        // update.
+        return hasHint && hasNewerField ? NewerHints.clearFields(request) : request;
     }
 
     @Override
     public void onField(Descriptor type, int number) {
-        if (TenantFilterSetting.isField(type, number)) {
-            hasTenantFilterSetting = true;
-        } else if (!isForwarded && !Snapshots.isWaitField(type, number)) {
-            throw newer("field " + number + " of the message " + type.getFullName());
+        if (NewerField.find(type, number) != null) {
+            hasNewerField = true;
+        } else if (NewerHints.isField(type, number)) {
+            hasHint = true;
+        } else if (!isForwarded) {
+            throw QdrantErrors.unknownField(type.getFullName(), number);
         }
     }
 
     @Override
+    public @Nullable Descriptor contentType(Descriptor type, int number) {
+        NewerField field = NewerField.find(type, number);
+        return field == null ? null : field.contentType();
+    }
+
+    @Override
     public boolean keepsFields() {
-        return hasTenantFilterSetting;
+        return hasNewerField;
     }
 
     @Override
     public void onEnumValue(FieldDescriptor field, int number) {
         EnumDescriptor type = field.getEnumType();
         if (type.equals(NullValue.getDescriptor())) return; // every number means null
-        if (!REPLACEABLE_VALUES.getOrDefault(type, Set.of()).contains(number))
-            throw newer("value " + number + " of the field " + field.getFullName());
+        if (!NewerHints.isEnumValue(type, number))
+            throw QdrantErrors.newer("value " + number + " of the field " + field.getFullName());
         hasReplaceableValue = true;
-    }
-
-    private static HttpRejection newer(String part) {
-        return QdrantErrors.unsupported(part + ", which is newer than Qdrant 1.19");
     }
 }

@@ -1,6 +1,5 @@
 package io.lynse.qdrant.snapshot;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Timestamp;
 
 import io.lynse.backend.Backend;
@@ -39,15 +38,6 @@ public final class Snapshots {
         this.catalog = backend.catalog();
         this.files = files;
         this.context = context;
-    }
-
-    /**
-     * Returns whether an unknown field is the {@code wait} that clients from 1.21 always send. It
-     * has no effect, because a gRPC call returns when its work is complete.
-     */
-    public static boolean isWaitField(Descriptor type, int number) {
-        return (type.equals(CreateSnapshotRequest.getDescriptor()) && number == 2)
-                || (type.equals(DeleteSnapshotRequest.getDescriptor()) && number == 3);
     }
 
     public CreateSnapshotResponse create(CreateSnapshotRequest request, Call call) {

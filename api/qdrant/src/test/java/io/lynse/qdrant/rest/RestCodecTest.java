@@ -117,7 +117,6 @@ class RestCodecTest {
                     POST /points/query | {'query':{}} | 400 | query: expected
                     POST /points/query | {'query':{'formula':{'sum':[1,true]}}} | 400 | query.formula.sum[1]
                     POST /points/query | {'query':{'text':'a'}} | 400 | does not support `query.text`
-                    POST /points/query | {'query':[1],'params':{'max_sparse_dims':1}} | 400 | does not support `params.max_sparse_dims`
                     POST /points/discover | {} | 400 | limit
                     PUT | {'vectors':{'size':2,'distance':'dot'}} | 400 | vectors.distance
                     PUT | {'init_from':{'collection':'o'}} | 400 | does not support `init_from`

@@ -1,0 +1,104 @@
+package io.lynse.qdrant.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnknownFieldSet;
+
+import io.qdrant.client.grpc.Collections.StrictModeConfig;
+import io.qdrant.client.grpc.Common.Match;
+import io.qdrant.client.grpc.Points.DenseVector;
+import io.qdrant.client.grpc.Points.Expression;
+import io.qdrant.client.grpc.Points.Query;
+import io.qdrant.client.grpc.Points.SumExpression;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The request fields of Qdrant 1.21 that Lynse implements, and that the messages of Qdrant 1.19
+ * lack. Both protocols store each one as an unknown field with Qdrant's number.
+ */
+public enum NewerField {
+    REQUIRE_TENANT_FILTER(StrictModeConfig.getDescriptor(), 23, null),
+    SUBSTRING(Match.getDescriptor(), 12, null),
+    ACOSH(Expression.getDescriptor(), 20, Expression.getDescriptor()),
+    MAX(Expression.getDescriptor(), 21, SumExpression.getDescriptor()),
+    MIN(Expression.getDescriptor(), 22, SumExpression.getDescriptor()),
+    /** The components of the vector are the weights. */
+    DBSF(Query.getDescriptor(), 13, DenseVector.getDescriptor());
+
+    private final Descriptor owner;
+    private final int number;
+    private final @Nullable Descriptor contentType;
+
+    NewerField(Descriptor owner, int number, @Nullable Descriptor contentType) {
+        this.owner = owner;
+        this.number = number;
+        this.contentType = contentType;
+    }
+
+    public static @Nullable NewerField find(Descriptor type, int number) {
+        for (NewerField field : values()) {
+            if (field.number == number && field.owner.equals(type)) return field;
+        }
+        return null;
+    }
+
+    /** Returns a message type of Qdrant 1.19 with the wire format of the field's value, or null. */
+    public @Nullable Descriptor contentType() {
+        return contentType;
+    }
+
+    /** Returns the value of a string or message field, or null if the field is not set. */
+    public @Nullable ByteString bytes(MessageOrBuilder message) {
+        List<ByteString> values =
+                message.getUnknownFields().getField(number).getLengthDelimitedList();
+        return values.isEmpty() ? null : values.getLast();
+    }
+
+    /** Returns the value of a message field, or null if the field is not set. */
+    public <T> @Nullable T parse(MessageOrBuilder message, Parser<T> parser) {
+        ByteString bytes = bytes(message);
+        if (bytes == null) return null;
+        // Without aliasing, each level of a formula would copy the levels below it.
+        CodedInputStream input = bytes.newCodedInput();
+        input.enableAliasing(true);
+        try {
+            return parser.parseFrom(input);
+        } catch (IOException malformed) {
+            throw QdrantErrors.badRequest(
+                    "cannot parse field "
+                            + number
+                            + " of the message "
+                            + owner.getFullName()
+                            + ": "
+                            + malformed.getMessage());
+        }
+    }
+
+    /** Returns the value of a boolean or enum field, or null if the field is not set. */
+    public @Nullable Long varint(MessageOrBuilder message) {
+        List<Long> values = message.getUnknownFields().getField(number).getVarintList();
+        return values.isEmpty() ? null : values.getLast();
+    }
+
+    public void set(Message.Builder message, ByteString value) {
+        set(message, UnknownFieldSet.Field.newBuilder().addLengthDelimited(value));
+    }
+
+    public void set(Message.Builder message, long value) {
+        set(message, UnknownFieldSet.Field.newBuilder().addVarint(value));
+    }
+
+    /** No message can have two of these fields, so the value replaces all unknown fields. */
+    private void set(Message.Builder message, UnknownFieldSet.Field.Builder value) {
+        message.setUnknownFields(
+                UnknownFieldSet.newBuilder().addField(number, value.build()).build());
+    }
+}

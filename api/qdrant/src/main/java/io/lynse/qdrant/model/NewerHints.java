@@ -1,0 +1,81 @@
+package io.lynse.qdrant.model;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+
+import io.qdrant.client.grpc.Collections.CollectionParamsDiff;
+import io.qdrant.client.grpc.Collections.CreateCollection;
+import io.qdrant.client.grpc.Collections.Datatype;
+import io.qdrant.client.grpc.Collections.HnswConfigDiff;
+import io.qdrant.client.grpc.Collections.TextIndexParams;
+import io.qdrant.client.grpc.Collections.TurboQuantBitSize;
+import io.qdrant.client.grpc.Collections.UpdateCollection;
+import io.qdrant.client.grpc.JsonWithInt.Value;
+import io.qdrant.client.grpc.Points.SearchParams;
+import io.qdrant.client.grpc.SnapshotsService.CreateSnapshotRequest;
+import io.qdrant.client.grpc.SnapshotsService.DeleteSnapshotRequest;
+
+import java.util.Map;
+
+/**
+ * The request fields and enum values of Qdrant 1.21 that the messages of Qdrant 1.19 lack, and that
+ * Lynse accepts and drops. They tune Qdrant's storage or speed, and no correct result needs them.
+ */
+public final class NewerHints {
+    private static final Map<Descriptor, Map<Integer, String>> FIELDS =
+            Map.of(
+                    HnswConfigDiff.getDescriptor(),
+                            Map.of(9, "indexing_algorithm", 10, "indexing_effort"),
+                    CreateCollection.getDescriptor(),
+                            Map.of(20, "id_tracker", 21, "rescoring_strategy"),
+                    UpdateCollection.getDescriptor(), Map.of(11, "rescoring_strategy"),
+                    CollectionParamsDiff.getDescriptor(), Map.of(7, "id_tracker"),
+                    TextIndexParams.getDescriptor(), Map.of(12, "scoring"),
+                    SearchParams.getDescriptor(), Map.of(7, "max_sparse_dims"),
+                    CreateSnapshotRequest.getDescriptor(), Map.of(2, "wait"),
+                    DeleteSnapshotRequest.getDescriptor(), Map.of(3, "wait"));
+
+    /** These values only select a compression, so the default can replace them. */
+    private static final Map<EnumDescriptor, Map<Integer, String>> ENUM_VALUES =
+            Map.of(
+                    Datatype.getDescriptor(), Map.of(5, "turbo8", 6, "turbo16"),
+                    TurboQuantBitSize.getDescriptor(), Map.of(4, "bits8"));
+
+    private NewerHints() {}
+
+    public static boolean isField(Descriptor type, int number) {
+        return FIELDS.getOrDefault(type, Map.of()).containsKey(number);
+    }
+
+    public static boolean isEnumValue(EnumDescriptor type, int number) {
+        return ENUM_VALUES.getOrDefault(type, Map.of()).containsKey(number);
+    }
+
+    public static boolean isEnumValue(EnumDescriptor type, String jsonName) {
+        return ENUM_VALUES.getOrDefault(type, Map.of()).containsValue(jsonName);
+    }
+
+    /** Returns the message without these fields, at any depth. Its other unknown fields remain. */
+    public static Message clearFields(Message message) {
+        if (message instanceof Value) return message; // JSON can be large, and has no settings
+        Descriptor type = message.getDescriptorForType();
+        Message.Builder copy = message.toBuilder();
+        // No message has both a hint and an implemented newer field.
+        if (FIELDS.containsKey(type)) copy.setUnknownFields(UnknownFieldSet.getDefaultInstance());
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) continue;
+            if (field.isRepeated()) {
+                copy.clearField(field);
+                for (int i = 0; i < message.getRepeatedFieldCount(field); i++)
+                    copy.addRepeatedField(
+                            field, clearFields((Message) message.getRepeatedField(field, i)));
+            } else if (message.hasField(field)) {
+                copy.setField(field, clearFields((Message) message.getField(field)));
+            }
+        }
+        return copy.build();
+    }
+}
