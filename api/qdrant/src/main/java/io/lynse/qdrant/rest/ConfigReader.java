@@ -20,10 +20,17 @@ import io.qdrant.client.grpc.Collections.VectorsConfig;
 import io.qdrant.client.grpc.Collections.VectorsConfigDiff;
 import io.qdrant.client.grpc.Points.CreateFieldIndexCollection;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Reads the parts of collection and index configurations whose JSON is irregular. */
 final class ConfigReader {
+    private static final Logger log = LoggerFactory.getLogger(ConfigReader.class);
+    private static final int LOGGED_KEYS_MAX = 10;
+
     private ConfigReader() {}
 
     /** Returns false, and reads nothing, if the message is regular. */
@@ -46,6 +53,7 @@ final class ConfigReader {
                     RequestReader.set(threads, json.isString() ? "setting" : "value", json);
             case StrictModeConfig.Builder limits -> {
                 RequestReader.members(limits, json);
+                logUnknownLimits(json);
                 if (json.has(TenantFilterSetting.KEY))
                     TenantFilterSetting.set(limits, json.get(TenantFilterSetting.KEY).bool());
             }
@@ -73,6 +81,25 @@ final class ConfigReader {
             }
         }
         return true;
+    }
+
+    /** REST accepts unknown keys, but an operator must learn that a limit is not enforced. */
+    private static void logUnknownLimits(JsonNode json) {
+        List<String> known = JsonMapping.of(StrictModeConfig.getDescriptor()).knownKeys();
+        List<String> unknown =
+                json.keys().stream()
+                        .filter(
+                                key ->
+                                        json.has(key)
+                                                && !known.contains(key)
+                                                && !key.equals(TenantFilterSetting.KEY))
+                        .limit(LOGGED_KEYS_MAX)
+                        .map(JsonNode::abridged)
+                        .toList();
+        if (!unknown.isEmpty())
+            log.atWarn()
+                    .addKeyValue("settings", String.join(", ", unknown))
+                    .log("ignored unknown Qdrant strict mode settings; they are not enforced");
     }
 
     /** A named vector can be called "size" or "distance", but its value is then an object. */
