@@ -36,6 +36,10 @@ def match(key: str, value: str | int) -> m.Filter:
     return m.Filter(must=[m.FieldCondition(key=key, match=m.MatchValue(value=value))])
 
 
+def substring(key: str, part: str) -> m.Filter:
+    return m.Filter(must=[m.FieldCondition(key=key, match=m.MatchSubstring(substring=part))])
+
+
 def content(point: m.ScoredPoint | m.Record) -> dict[str, Any]:
     """Over gRPC, the client cannot distinguish an empty payload from an absent one."""
     return point.model_dump(include={"id", "vector"}) | {"payload": point.payload or {}}
@@ -108,6 +112,10 @@ def test_queries(lynse: Remote, reference: Reference) -> None:
         "sparse": {"query": sparse_vector(QUERY), "using": "words", "with_vectors": True},
         "rrf": {"prefetch": prefetch, "query": m.FusionQuery(fusion=m.Fusion.RRF)},
         "dbsf": {"prefetch": prefetch, "query": m.FusionQuery(fusion=m.Fusion.DBSF)},
+        "weighted dbsf": {"prefetch": prefetch, "query": m.DbsfQuery(dbsf=m.Dbsf(weights=[0.3, 2]))},
+        "dbsf without weights": {"prefetch": prefetch, "query": m.DbsfQuery(dbsf=m.Dbsf())},
+        "substring": {"query": dense(QUERY), "using": "text", "query_filter": substring("title", "fé l")},
+        "substring in an array": {"query": dense(QUERY), "using": "text", "query_filter": substring("tags", "n")},
         "rescore": {"prefetch": prefetch, "query": dense(QUERY), "using": "title"},
         "mmr": {"query": m.NearestQuery(nearest=dense(QUERY), mmr=m.Mmr(diversity=0.6, candidates_limit=30)), "using": "text"},
         "recommend": {"query": m.RecommendQuery(recommend=m.RecommendInput(positive=[1, 2], negative=[3])), "using": "text"},
@@ -143,6 +151,8 @@ def test_formulas(lynse: Remote, reference: Reference) -> None:
         "power": m.PowExpression(pow=m.PowParams(base=m.AbsExpression(abs=m.NegExpression(neg="rating")), exponent=0.7)),
         "logarithms": m.SumExpression(sum=[m.LnExpression(ln="rating"), m.Log10Expression(log10="year")]),
         "root": m.SqrtExpression(sqrt=m.ExpExpression(exp="rating")),
+        "clamp": m.MaxExpression(max=[2, m.MinExpression(min=["rating", 4]), m.MultExpression(mult=[5, substring("topic", "ear")])]),
+        "acosh": m.AcoshExpression(acosh="rating"),
         "recent": m.ExpDecayExpression(exp_decay=recent),
         "nearby": m.GaussDecayExpression(gauss_decay=nearby),
         "linear": m.LinDecayExpression(lin_decay=m.DecayParamsExpression(x="number", target=40, scale=20)),

@@ -8,6 +8,7 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnknownFieldSet;
 
+import io.lynse.http.error.HttpRejection;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
 import io.qdrant.client.grpc.Common.Match;
 import io.qdrant.client.grpc.Points.DenseVector;
@@ -62,6 +63,14 @@ public enum NewerField {
         return values.isEmpty() ? null : values.getLast();
     }
 
+    /** Returns the value of a string field, or null if the field is not set. */
+    public @Nullable String string(MessageOrBuilder message) {
+        ByteString bytes = bytes(message);
+        if (bytes == null) return null;
+        if (!bytes.isValidUtf8()) throw malformed("invalid UTF-8");
+        return bytes.toStringUtf8();
+    }
+
     /** Returns the value of a message field, or null if the field is not set. */
     public <T> @Nullable T parse(MessageOrBuilder message, Parser<T> parser) {
         ByteString bytes = bytes(message);
@@ -71,15 +80,19 @@ public enum NewerField {
         input.enableAliasing(true);
         try {
             return parser.parseFrom(input);
-        } catch (IOException malformed) {
-            throw QdrantErrors.badRequest(
-                    "cannot parse field "
-                            + number
-                            + " of the message "
-                            + owner.getFullName()
-                            + ": "
-                            + malformed.getMessage());
+        } catch (IOException invalid) {
+            throw malformed(String.valueOf(invalid.getMessage()));
         }
+    }
+
+    HttpRejection malformed(String reason) {
+        return QdrantErrors.badRequest(
+                "cannot parse field "
+                        + number
+                        + " of the message "
+                        + owner.getFullName()
+                        + ": "
+                        + reason);
     }
 
     /** Returns the value of a boolean or enum field, or null if the field is not set. */

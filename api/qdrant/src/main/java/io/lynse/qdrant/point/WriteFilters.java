@@ -3,6 +3,7 @@ package io.lynse.qdrant.point;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.filter.Condition;
 import io.lynse.qdrant.filter.FilterTranslator;
+import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 import io.qdrant.client.grpc.Common;
@@ -69,6 +70,8 @@ final class WriteFilters {
             throw refused("a range without a bound");
         if (field.getMatch().hasPrefix() && field.getMatch().getPrefix().isEmpty())
             throw refused("an empty prefix");
+        if ("".equals(NewerField.SUBSTRING.string(field.getMatch())))
+            throw refused("an empty substring");
     }
 
     private static HttpRejection refused(String part) {

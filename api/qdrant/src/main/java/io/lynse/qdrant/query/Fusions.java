@@ -35,11 +35,12 @@ final class Fusions {
 
     /**
      * Applies distribution-based score fusion. As in Qdrant, a higher score counts as better even
-     * if it is a distance.
+     * if it is a distance. A weight multiplies the normalized scores of its list.
      */
-    static List<Hit> byScore(List<List<Hit>> lists) {
+    static List<Hit> byScore(List<List<Hit>> lists, List<Float> weights) {
         Map<RowId, Float> sums = new HashMap<>();
-        for (List<Hit> hits : lists) {
+        for (int list = 0; list < lists.size(); list++) {
+            List<Hit> hits = lists.get(list);
             ComputePool.checkpoint();
             double mean = hits.stream().mapToDouble(Hit::score).average().orElse(0);
             double squares =
@@ -47,7 +48,7 @@ final class Fusions {
             double width = 2 * DEVIATIONS * Math.sqrt(squares / Math.max(1, hits.size() - 1));
             for (Hit hit : hits) {
                 double score = width > 0 ? 0.5 + (hit.score() - mean) / width : 0.5;
-                sums.merge(hit.id(), (float) score, Float::sum);
+                sums.merge(hit.id(), (float) (score * weights.get(list)), Float::sum);
             }
         }
         return ranked(sums);

@@ -9,6 +9,7 @@ import io.lynse.model.score.VectorScorer;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.TenantSearch;
 import io.lynse.qdrant.model.DocumentFound;
+import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
@@ -42,6 +43,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -141,7 +143,9 @@ final class Planner {
 
     private void validate(PrefetchQuery request) {
         Points.Query query = request.getQuery();
-        boolean lacksQuery = query.getVariantCase() == Points.Query.VariantCase.VARIANT_NOT_SET;
+        boolean lacksQuery =
+                query.getVariantCase() == Points.Query.VariantCase.VARIANT_NOT_SET
+                        && query.getUnknownFields().isEmpty();
         if (lacksQuery && request.getPrefetchCount() > 0) {
             throw QdrantErrors.badRequest(
                     "A query is needed to merge the prefetches. Can't have prefetches without"
@@ -157,7 +161,7 @@ final class Planner {
         }
         if (query.hasFormula() && request.getPrefetchCount() == 0)
             throw QdrantErrors.wrongInput("cannot apply Formula without prefetches");
-        if (query.hasFusion() || query.hasRrf()) {
+        if (query.hasFusion() || query.hasRrf() || NewerField.DBSF.bytes(query) != null) {
             if (!request.getUsing().isEmpty()) {
                 throw QdrantErrors.badRequest(
                         "Fusion queries cannot be combined with the 'using' field.");
@@ -192,7 +196,7 @@ final class Planner {
     private Scoring scoring(PrefetchQuery request, int limit) {
         Points.Query query = request.getQuery();
         return switch (query.getVariantCase()) {
-            case VARIANT_NOT_SET -> new Scoring.ById();
+            case VARIANT_NOT_SET -> newerScoring(request);
             case NEAREST -> nearest(request, query.getNearest());
             case NEAREST_WITH_MMR -> diverse(request, query.getNearestWithMmr(), limit);
             case RECOMMEND -> recommend(request, query.getRecommend());
@@ -206,7 +210,7 @@ final class Planner {
                     switch (query.getFusion()) {
                         case RRF ->
                                 rankFusion(Rrf.getDefaultInstance(), request.getPrefetchCount());
-                        case DBSF -> new Scoring.ScoreFusion();
+                        case DBSF -> scoreFusion(List.of(), request.getPrefetchCount());
                         case UNRECOGNIZED -> throw QdrantErrors.unsupported("this kind of fusion");
                     };
             case RRF -> rankFusion(query.getRrf(), request.getPrefetchCount());
@@ -218,23 +222,43 @@ final class Planner {
         };
     }
 
+    /** Plans a query whose kind is a {@link NewerField}, or a request without a query. */
+    private Scoring newerScoring(PrefetchQuery request) {
+        Points.DenseVector weights =
+                NewerField.DBSF.parse(request.getQuery(), Points.DenseVector.parser());
+        if (weights != null) return scoreFusion(weights.getDataList(), request.getPrefetchCount());
+        if (!request.getQuery().getUnknownFields().isEmpty())
+            throw QdrantErrors.wrongInput("query: malformed message");
+        return new Scoring.ById();
+    }
+
     private static Scoring rankFusion(Rrf rrf, int prefetches) {
         long k = rrf.hasK() ? Integer.toUnsignedLong(rrf.getK()) : DEFAULT_RRF_K;
         QdrantErrors.requireAtLeast("query.rrf.k", k, 1);
-        if (rrf.getWeightsCount() == 0)
-            return new Scoring.RankFusion(k, java.util.Collections.nCopies(prefetches, 1f));
-        if (rrf.getWeightsCount() != prefetches) {
+        return new Scoring.RankFusion(k, weights("rrf", rrf.getWeightsList(), prefetches));
+    }
+
+    private static Scoring scoreFusion(List<Float> weights, int prefetches) {
+        if (weights.stream().anyMatch(weight -> weight < 0))
+            throw QdrantErrors.validation("query.dbsf.weights", "must not be negative");
+        return new Scoring.ScoreFusion(weights("dbsf", weights, prefetches));
+    }
+
+    private static List<Float> weights(String fusion, List<Float> given, int prefetches) {
+        if (given.isEmpty()) return java.util.Collections.nCopies(prefetches, 1f);
+        if (given.size() != prefetches) {
             throw QdrantErrors.wrongInput(
-                    "RRF weights length ("
-                            + rrf.getWeightsCount()
+                    fusion.toUpperCase(Locale.ROOT)
+                            + " weights length ("
+                            + given.size()
                             + ") does not match number of prefetches ("
                             + prefetches
                             + ")");
         }
-        if (!rrf.getWeightsList().stream().allMatch(Float::isFinite)) {
-            throw QdrantErrors.validation("query.rrf.weights", "must be finite numbers");
+        if (!given.stream().allMatch(Float::isFinite)) {
+            throw QdrantErrors.validation("query." + fusion + ".weights", "must be finite numbers");
         }
-        return new Scoring.RankFusion(k, rrf.getWeightsList());
+        return given;
     }
 
     private Scoring diverse(PrefetchQuery request, NearestInputWithMmr input, int limit) {

@@ -50,7 +50,10 @@ sealed interface Scoring {
 
     record ByFormula(Formula formula) implements Scoring {}
 
-    record ScoreFusion() implements Scoring {}
+    /**
+     * @param weights one weight for each prefetch
+     */
+    record ScoreFusion(List<Float> weights) implements Scoring {}
 
     /** Returns the order of results, best first. All hits are equal if there is no order. */
     static Comparator<Hit> order(Scoring scoring) {

@@ -88,8 +88,8 @@ final class StageRunner {
                                     () -> Fusions.byRank(sources, k, weights),
                                     stage.threshold(),
                                     limit);
-                    case Scoring.ScoreFusion _ ->
-                            fuse(() -> Fusions.byScore(sources), stage.threshold(), limit);
+                    case Scoring.ScoreFusion(List<Float> weights) ->
+                            fuse(() -> Fusions.byScore(sources, weights), stage.threshold(), limit);
                 };
         requireWithinTopK("limit", stage.limit(), hits);
         call.memory().uncountHeap(tableBytes);

@@ -1,6 +1,7 @@
 package io.lynse.qdrant.rest;
 
 import io.lynse.model.field.Timestamp;
+import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Common.DatetimeRange;
 import io.qdrant.client.grpc.Common.FieldCondition;
@@ -13,7 +14,7 @@ import java.util.List;
 final class FilterReader {
     private static final List<String> CLAUSES = List.of("should", "min_should", "must", "must_not");
     private static final List<String> MATCHES =
-            List.of("value", "text", "text_any", "phrase", "prefix", "any", "except");
+            List.of("value", "text", "text_any", "phrase", "prefix", "substring", "any", "except");
     private static final List<String> BOUNDS = List.of("lt", "gt", "gte", "lte");
 
     private FilterReader() {}
@@ -70,6 +71,10 @@ final class FilterReader {
         if (kinds.size() != 1) throw json.invalid("expected exactly " + JsonNode.oneOf(MATCHES));
         String kind = kinds.getFirst();
         JsonNode operand = json.get(kind);
+        if (kind.equals("substring")) {
+            NewerField.SUBSTRING.set(match, operand.utf8());
+            return;
+        }
         String field =
                 switch (kind) {
                     case "value" ->

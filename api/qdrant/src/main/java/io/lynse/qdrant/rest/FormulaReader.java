@@ -1,17 +1,22 @@
 package io.lynse.qdrant.rest;
 
 import io.lynse.qdrant.model.JsonValues;
+import io.lynse.qdrant.model.NewerExpression;
+import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points.DecayParamsExpression;
 import io.qdrant.client.grpc.Points.Expression;
 import io.qdrant.client.grpc.Points.Formula;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads formulas, in which the type and the keys of a value determine the kind of expression. */
 final class FormulaReader {
     private static final List<String> OPERATORS =
-            JsonMapping.of(Expression.getDescriptor()).alternatives().stream()
+            Stream.concat(
+                            JsonMapping.of(Expression.getDescriptor()).alternatives().stream(),
+                            Stream.of("max", "min", "acosh"))
                     .filter(key -> !List.of("constant", "variable", "condition").contains(key))
                     .toList();
 
@@ -45,6 +50,10 @@ final class FormulaReader {
             }
             case "sum" -> out.getSumBuilder().addAllSum(expressions(operand));
             case "mult" -> out.getMultBuilder().addAllMult(expressions(operand));
+            case "max" -> new NewerExpression(NewerField.MAX, expressions(operand)).addTo(out);
+            case "min" -> new NewerExpression(NewerField.MIN, expressions(operand)).addTo(out);
+            case "acosh" ->
+                    new NewerExpression(NewerField.ACOSH, List.of(expression(operand))).addTo(out);
             case "div" -> {
                 operand.allowOnly(List.of("left", "right", "by_zero_default"));
                 out.getDivBuilder()

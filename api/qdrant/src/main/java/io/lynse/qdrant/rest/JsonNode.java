@@ -1,9 +1,12 @@
 package io.lynse.qdrant.rest;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.compute.TimeSlice;
 import io.lynse.http.codec.JsonTree;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.row.RowId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +139,12 @@ final class JsonNode {
     String string() {
         if (value instanceof String text) return text;
         throw wrongType("a string");
+    }
+
+    /** Returns a string in UTF-8. Refuses an unpaired surrogate, which would become "?". */
+    ByteString utf8() {
+        if (!RowId.isUnicode(string())) throw invalid("the string has an unpaired surrogate");
+        return ByteString.copyFromUtf8(string());
     }
 
     boolean bool() {

@@ -50,7 +50,7 @@ final class RequestReader {
     /** The options of later Qdrant releases that change a result, by the type that has them. */
     private static final Map<String, List<String>> NEWER_KEYS =
             Map.of(
-                    "Query", List.of("text", "dbsf"),
+                    "Query", List.of("text"),
                     "QueryPoints", List.of("with_prefetch_scores"),
                     "QueryBatchPoints", List.of("on_error"));
 
@@ -238,6 +238,7 @@ final class RequestReader {
             VectorReader.read(query.getNearestBuilder(), json);
             return;
         }
+        if (NewerQueryReader.read(query, json)) return;
         members(query, json);
         if (query.hasFormula()) FormulaReader.readDefaults(query.getFormulaBuilder(), json);
         if (json.has("mmr") && query.hasNearest()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 
 import io.lynse.http.error.HttpRejection;
 import io.lynse.qdrant.filter.PayloadPath;
+import io.lynse.qdrant.model.NewerExpression;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Points.Expression;
@@ -71,6 +72,10 @@ final class DeclaredIndexes {
                     require(
                             Filter.newBuilder().addMust(expression.getCondition()).build(),
                             FORMULA);
+            case VARIANT_NOT_SET -> {
+                NewerExpression newer = NewerExpression.of(expression);
+                if (newer != null) newer.operands().forEach(this::require);
+            }
             default -> requireForOperands(expression);
         }
     }

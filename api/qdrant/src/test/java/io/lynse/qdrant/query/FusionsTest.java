@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.Collections;
 import java.util.List;
 
 class FusionsTest {
@@ -32,7 +33,7 @@ class FusionsTest {
 
     @Test
     void scoreFusionScalesByTheSampleDeviationAndGivesEqualScoresOneHalf() {
-        List<Hit> fused = Fusions.byScore(LISTS);
+        List<Hit> fused = Fusions.byScore(LISTS, Collections.nCopies(LISTS.size(), 1f));
 
         assertThat(ids(fused)).containsExactly(2L, 3L, 4L, 1L);
         assertScores(fused, 1, 2 / 3.0, 0.5, 1 / 3.0);
@@ -40,7 +41,7 @@ class FusionsTest {
 
     @Test
     void scoreFusionAcceptsEmptyListsAndSingleHits() {
-        assertThat(Fusions.byScore(List.of(List.of(), List.of(hit(1, -9)))))
+        assertThat(Fusions.byScore(List.of(List.of(), List.of(hit(1, -9))), List.of(1f, 1f)))
                 .containsExactly(hit(1, 0.5f));
     }
 

@@ -187,7 +187,7 @@ class FormulaIT {
                     {'exp_decay': {'x': 1, 'midpoint': 1}} | 400 | midpoint
                     {'exp_decay': {'x': 1}, 'scale': 2} | 400 | scale
                     {'pow': {'base': 1}} | 400 | exponent
-                    {'max': [1, 2]} | 400 | max
+                    {'median': [1, 2]} | 400 | median
                     {'geo_distance': {'origin': {'lat': 91, 'lon': 0}, 'to': 'place'}} | 400 | origin
                     """)
     void refuses(String formula, int status, String named) throws IOException {

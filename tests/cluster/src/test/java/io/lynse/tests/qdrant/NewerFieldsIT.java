@@ -16,12 +16,15 @@ import io.lynse.tests.inprocess.SharedLayouts;
 import io.lynse.tests.processes.SharedServers;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
 import io.qdrant.client.grpc.Collections.UpdateCollection;
+import io.qdrant.client.grpc.Points.Expression;
+import io.qdrant.client.grpc.Points.QueryPoints;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -31,6 +34,7 @@ import java.util.Map;
 @ExtendWith(SharedServers.class)
 class NewerFieldsIT {
     private static final int INDEXING_EFFORT = 10;
+    private static final int ACOSH = 20;
     private static final int REQUIRE_TENANT_FILTER = 23;
     private static final int UNASSIGNED = 99;
 
@@ -58,6 +62,103 @@ class NewerFieldsIT {
                 .isEqualTo(flag(REQUIRE_TENANT_FILTER));
         update.getHnswConfigBuilder().setUnknownFields(flag(UNASSIGNED));
         assertThat(call("Collections/Update", update)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void anUnknownFieldInsideANewerOperatorIsRefused() throws IOException {
+        create("newer-nested");
+        var operand = Expression.newBuilder().setConstant(2);
+
+        assertThat(call("Points/Query", acosh("newer-nested", operand))).isEqualTo(Status.Code.OK);
+        assertThat(
+                        call(
+                                "Points/Query",
+                                acosh("newer-nested", operand.setUnknownFields(flag(UNASSIGNED)))))
+                .isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void strictModeChecksTheKeysOfSubstringsAndOfNewerOperators() throws IOException {
+        String path = create("newer-strict");
+        send(
+                        rest,
+                        "PATCH",
+                        path,
+                        "{'strict_mode_config': {'enabled': true, 'unindexed_filtering_retrieve':"
+                            + " false}}")
+                .orFail("strict");
+        String formula =
+                "{'prefetch': {'query': [1]}, 'query': {'formula': {'max': [0, {'acosh': 'n'}]}}}";
+        String filter = "{'filter': {'must': {'key': 'text', 'match': {'substring': 'hoe'}}}}";
+
+        assertRefused(path + "/points/query", formula, 400, "Index required");
+        assertRefused(path + "/points/query", filter, 400, "Index required");
+        index(path, "n", "'integer'");
+        index(path, "text", "{'type': 'keyword', 'prefix': true}");
+        assertThat(ids(path, formula)).containsExactly(3, 2, 1);
+        assertThat(ids(path, filter)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aDeleteBySubstringIsCaseSensitiveAndRefusesAnEmptyOne() throws IOException {
+        String path = create("newer-delete");
+        String filter = "{'filter': {'must': {'key': 'text', 'match': {'substring': '%s'}}}}";
+
+        assertRefused(path + "/points/delete", filter.formatted(""), 400, "empty substring");
+        send(rest, "POST", path + "/points/delete", filter.formatted("shoe")).orFail("delete");
+        assertThat(ids(path, "{}")).containsExactly(2, 3);
+    }
+
+    @Test
+    void invalidWeightsAndEmptyOperandsAreRefused() throws IOException {
+        String route = create("newer-invalid") + "/points/query";
+        String body = "{'prefetch': {'query': [1]}, 'query': %s}";
+
+        assertRefused(route, body.formatted("{'dbsf': {'weights': [1, 2]}}"), 400, "weights");
+        assertRefused(route, body.formatted("{'dbsf': {'weights': [-1]}}"), 422, "weights");
+        assertRefused(route, "{'query': {'dbsf': {}}}", 400, "prefetches");
+        assertRefused(route, body.formatted("{'formula': {'min': []}}"), 400, "min");
+    }
+
+    private static QueryPoints.Builder acosh(String collection, Expression.Builder operand) {
+        var request = QueryPoints.newBuilder().setCollectionName(collection);
+        request.addPrefetchBuilder();
+        var value =
+                UnknownFieldSet.Field.newBuilder()
+                        .addLengthDelimited(operand.build().toByteString());
+        request.getQueryBuilder()
+                .getFormulaBuilder()
+                .getExpressionBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(ACOSH, value.build()).build());
+        return request;
+    }
+
+    private void index(String path, String field, String schema) throws IOException {
+        send(
+                        rest,
+                        "PUT",
+                        path + "/index",
+                        "{'field_name': '%s', 'field_schema': %s}".formatted(field, schema))
+                .orFail("index");
+    }
+
+    private List<Integer> ids(String path, String query) throws IOException {
+        return send(rest, "POST", path + "/points/query", query)
+                .orFail(query)
+                .json()
+                .requiredAt("/result/points")
+                .valueStream()
+                .map(point -> point.get("id").asInt())
+                .toList();
+    }
+
+    private void assertRefused(String route, String body, int status, String subject)
+            throws IOException {
+        assertThat(send(rest, "POST", route, body).toString())
+                .as(body)
+                .startsWith(status + " ")
+                .contains(subject);
     }
 
     /** Creates three points with the payload field {@code text}. */
