@@ -8,7 +8,7 @@ from typing import Any
 import grpc
 import httpx
 import pytest
-from corpus import ARTICLES, DIMENSION, QUERY, dense, sparse
+from corpus import ARTICLES, DIMENSION, QUERY, WORDS, dense, sparse
 from qdrant_client import AsyncQdrantClient, QdrantClient
 from qdrant_client import models as m
 from qdrant_client.http.exceptions import UnexpectedResponse
@@ -170,6 +170,43 @@ def test_formulas(lynse: Remote, reference: Reference) -> None:
             yield step, hits(client().query_points(name, query(term), prefetch=prefetch).points)
         boosted = m.Prefetch(prefetch=prefetch, query=query("rating"), limit=15)
         yield "as a prefetch", hits(client().query_points(name, dense(QUERY), using="title", prefetch=boosted).points)
+
+    compare(scenario, lynse, reference)
+
+
+def test_text_queries(lynse: Remote, reference: Reference) -> None:
+    rng = random.Random(0)
+    # Each body has another length, so that scores differ. Some are arrays of strings.
+    bodies = [" ".join(rng.choices(WORDS, k=1 + number % 9) + ["Filler"] * number) for number in range(len(ARTICLES))]
+    text = m.TextQuery(text=f"{QUERY} Café, replica absent")
+    nearest = m.Prefetch(query=dense(QUERY), using="text", limit=20)
+
+    def tuned(k: float, b: float) -> m.TextQuery:
+        return m.TextQuery(text=m.TextQueryInput(query=QUERY, scoring=m.Bm25Scoring(bm25=m.Bm25Params(k=k, b=b))))
+
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+
+        def search(query: m.TextQuery, **options: Any) -> list[Hit]:
+            return hits(client().query_points(name, query, using="page.body", **options).points)
+
+        load(target)
+        pages = [m.SetPayload(payload={"page": {"body": body if n % 3 else body.split()}}, points=[n]) for n, body in enumerate(bodies) if n % 7]
+        client().batch_update_points(name, [m.SetPayloadOperation(set_payload=page) for page in pages])
+        client().delete(name, [1, 2])
+        client().create_payload_index(name, "page.body", m.TextIndexParams(type=m.TextIndexType.TEXT, scoring=True))
+        best = search(text)
+        yield "plain", best
+        yield "offset", search(text, offset=3, limit=4, with_vectors=["title"])
+        yield "threshold", search(text, score_threshold=(best[3].score + best[4].score) / 2)
+        yield "filtered", search(text, query_filter=match("topic", "search"))
+        yield "rescoring", search(text, prefetch=nearest, limit=20)
+        yield "parameters", search(tuned(2.5, 1))
+        yield "presence only", search(tuned(0, 0), limit=100)
+        hybrid = [nearest, m.Prefetch(query=text, using="page.body", limit=20)]
+        yield "hybrid", hits(client().query_points(name, m.FusionQuery(fusion=m.Fusion.DBSF), prefetch=hybrid).points)
+        groups = client().query_points_groups(name, "author", text, using="page.body", group_size=2).groups
+        yield "groups", [(group.id, hits(group.hits)) for group in groups]
 
     compare(scenario, lynse, reference)
 

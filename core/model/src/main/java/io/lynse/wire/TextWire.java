@@ -3,9 +3,11 @@ package io.lynse.wire;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.search.Query;
 import io.lynse.model.text.Language;
+import io.lynse.model.text.PathBm25;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.v1.CorpusStatistics;
+import io.lynse.wire.v1.PathScoring;
 import io.lynse.wire.v1.SearchTextRequest;
 
 import java.util.Map;
@@ -18,8 +20,16 @@ public final class TextWire {
     /** Returns a request without a fence and without statistics. */
     public static SearchTextRequest.Builder request(CollectionId collection, TextQuery query) {
         var options = new Query.Options(query.k(), query.withFields(), 0).where(query.where());
-        return SearchTextRequest.newBuilder()
-                .setOptions(Wire.options(collection, options))
+        SearchTextRequest.Builder request = SearchTextRequest.newBuilder();
+        PathBm25 path = query.path();
+        if (path != null) {
+            request.getPathBuilder()
+                    .setPath(path.path())
+                    .addAllAnalysis(path.analysis())
+                    .setK1(path.k1())
+                    .setB(path.b());
+        }
+        return request.setOptions(Wire.options(collection, options))
                 .setText(query.text())
                 .setLanguage(query.language().label())
                 .addAllFields(query.fields());
@@ -33,7 +43,13 @@ public final class TextWire {
                 options.k(),
                 options.withFields(),
                 options.where(),
-                Language.parse(request.getLanguage()));
+                Language.parse(request.getLanguage()),
+                request.hasPath() ? path(request.getPath()) : null);
+    }
+
+    private static PathBm25 path(PathScoring message) {
+        return new PathBm25(
+                message.getPath(), message.getAnalysisList(), message.getK1(), message.getB());
     }
 
     public static CorpusStatistics statistics(TextStatistics statistics) {

@@ -217,8 +217,10 @@ public final class AttachmentSearchService {
             ReadContext context,
             Deadline deadline) {
         var search = new Search(collection, ReadKind.search(query.k()), memory, context, deadline);
-        if (query.needsAnalysis()) {
-            for (ShardGroupId group : collection.table().groups()) {
+        for (ShardGroupId group : collection.table().groups()) {
+            if (query.path() != null) {
+                gate.requireOnEveryMember(FormatLevel.TENANTS, group, "Qdrant's text queries");
+            } else if (query.needsAnalysis()) {
                 gate.requireForReads(FormatLevel.LOG_LIFECYCLE, group);
             }
         }

@@ -22,6 +22,7 @@ import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.filter.Condition;
+import io.lynse.model.formula.FormulaSyntax;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.page.PageRequest;
@@ -36,8 +37,11 @@ import io.lynse.model.row.RowBatch;
 import io.lynse.model.row.RowId;
 import io.lynse.model.row.Vectors;
 import io.lynse.model.row.WriteKind;
+import io.lynse.model.score.FormulaScorer;
+import io.lynse.model.score.ScoreRequest;
 import io.lynse.model.search.Hits;
 import io.lynse.model.search.Query;
+import io.lynse.model.text.PathBm25;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.version.FormatLevel;
 
@@ -342,6 +346,48 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
                             error -> assertThat(error.reason()).contains(uri));
         }
         assertThat(cluster.authority.image().formatLevel()).isZero();
+    }
+
+    @Test
+    void aMemberOfRelease060BlocksTextQueriesOnAPathAndNewerFormulas() {
+        cluster.a.reportFormatLevel(FormatLevel.CURRENT);
+        cluster.b.reportFormatLevel(FormatLevel.LOG_LAYOUT);
+        String current = cluster.authority.image().group(FakeCluster.SG0).primary().uri();
+        String uri = cluster.authority.image().group(FakeCluster.SG1).primary().uri();
+        await().until(
+                        () -> cluster.health.formatLevel(current),
+                        Optional.of(FormatLevel.CURRENT.number())::equals);
+        await().until(
+                        () -> cluster.health.formatLevel(uri),
+                        Optional.of(FormatLevel.LOG_LAYOUT.number())::equals);
+        TextQuery text =
+                TextQuery.onPath("apple", new PathBm25("text", List.of(), 1, 1), 3, false, null);
+        var formula = new FormulaScorer(FormulaSyntax.parse(Map.of("max", List.of(1, 2))));
+        var scoring = new ScoreRequest(formula, null, null, 3, false);
+
+        for (Runnable call :
+                List.<Runnable>of(
+                        () ->
+                                backend.text()
+                                        .searchText(
+                                                DOCS,
+                                                text,
+                                                memory,
+                                                ReadContext.defaults(),
+                                                deadline()),
+                        () ->
+                                backend.search()
+                                        .score(
+                                                DOCS,
+                                                scoring,
+                                                memory,
+                                                ReadContext.defaults(),
+                                                deadline()))) {
+            assertThatError(call::run)
+                    .isInstanceOfSatisfying(
+                            LynseError.Unavailable.class,
+                            error -> assertThat(error.reason()).contains(uri));
+        }
     }
 
     @Test

@@ -269,6 +269,16 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     @Override
+    public StreamObserver<Chunk> readPathTextStatistics(StreamObserver<Chunk> reply) {
+        return readTextStatistics(reply);
+    }
+
+    @Override
+    public StreamObserver<Chunk> searchPathText(StreamObserver<Chunk> reply) {
+        return searchText(reply);
+    }
+
+    @Override
     public StreamObserver<Chunk> searchSparse(StreamObserver<Chunk> reply) {
         return reads.exchange(reply, SearchSparseRequest.parser(), searches::searchSparse);
     }

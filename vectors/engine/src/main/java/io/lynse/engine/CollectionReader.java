@@ -184,7 +184,7 @@ final class CollectionReader {
             CollectionId id, TextQuery query, RequestMemory memory, Deadline deadline) {
         return views.readMatching(
                 id,
-                query.where(),
+                query.corpus(),
                 memory,
                 deadline,
                 rows -> text.statistics(rows, query, memory, deadline));
@@ -196,12 +196,17 @@ final class CollectionReader {
             @Nullable TextStatistics global,
             RequestMemory memory,
             Deadline deadline) {
+        boolean countsOtherRows = query.where() != null && query.corpus() == null;
+        TextStatistics statistics =
+                global == null && countsOtherRows
+                        ? textStatistics(id, query, memory, deadline)
+                        : global;
         return views.readMatching(
                 id,
                 query.where(),
                 memory,
                 deadline,
-                rows -> text.search(rows, query, global, memory, deadline));
+                rows -> text.search(rows, query, statistics, memory, deadline));
     }
 
     private static void reserveMemory(BatchPlan batch, RequestMemory memory) {

@@ -19,7 +19,6 @@ import io.qdrant.client.grpc.Points.SumExpression;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.List;
 
 /**
  * The request fields of Qdrant 1.21 that Lynse implements, and that the messages of Qdrant 1.19
@@ -31,6 +30,8 @@ public enum NewerField {
     ACOSH(Expression.getDescriptor(), 20, Expression.getDescriptor()),
     MAX(Expression.getDescriptor(), 21, SumExpression.getDescriptor()),
     MIN(Expression.getDescriptor(), 22, SumExpression.getDescriptor()),
+    /** See {@link TextInput}. */
+    TEXT(Query.getDescriptor(), 12, null),
     /** The components of the vector are the weights. */
     DBSF(Query.getDescriptor(), 13, DenseVector.getDescriptor());
 
@@ -58,9 +59,7 @@ public enum NewerField {
 
     /** Returns the value of a string or message field, or null if the field is not set. */
     public @Nullable ByteString bytes(MessageOrBuilder message) {
-        List<ByteString> values =
-                message.getUnknownFields().getField(number).getLengthDelimitedList();
-        return values.isEmpty() ? null : values.getLast();
+        return WireFields.bytes(message.getUnknownFields(), number);
     }
 
     /** Returns the value of a string field, or null if the field is not set. */
@@ -85,6 +84,21 @@ public enum NewerField {
         }
     }
 
+    /**
+     * Returns the fields of a message that Qdrant 1.19 has no type for, and refuses other fields.
+     */
+    UnknownFieldSet fieldsOf(ByteString message, String typeName, int numberMax) {
+        try {
+            UnknownFieldSet fields = UnknownFieldSet.parseFrom(message);
+            for (int each : fields.asMap().keySet()) {
+                if (each > numberMax) throw QdrantErrors.unknownField(typeName, each);
+            }
+            return fields;
+        } catch (IOException invalid) {
+            throw malformed(String.valueOf(invalid.getMessage()));
+        }
+    }
+
     HttpRejection malformed(String reason) {
         return QdrantErrors.badRequest(
                 "cannot parse field "
@@ -97,21 +111,19 @@ public enum NewerField {
 
     /** Returns the value of a boolean or enum field, or null if the field is not set. */
     public @Nullable Long varint(MessageOrBuilder message) {
-        List<Long> values = message.getUnknownFields().getField(number).getVarintList();
-        return values.isEmpty() ? null : values.getLast();
+        return WireFields.varint(message.getUnknownFields(), number);
     }
 
     public void set(Message.Builder message, ByteString value) {
-        set(message, UnknownFieldSet.Field.newBuilder().addLengthDelimited(value));
+        set(message, WireFields.of(value));
     }
 
     public void set(Message.Builder message, long value) {
-        set(message, UnknownFieldSet.Field.newBuilder().addVarint(value));
+        set(message, WireFields.ofVarint(value));
     }
 
     /** No message can have two of these fields, so the value replaces all unknown fields. */
-    private void set(Message.Builder message, UnknownFieldSet.Field.Builder value) {
-        message.setUnknownFields(
-                UnknownFieldSet.newBuilder().addField(number, value.build()).build());
+    private void set(Message.Builder message, UnknownFieldSet.Field value) {
+        message.setUnknownFields(UnknownFieldSet.newBuilder().addField(number, value).build());
     }
 }

@@ -13,6 +13,7 @@ import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
+import io.lynse.qdrant.model.TextInput;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 import io.lynse.qdrant.point.Orderings;
@@ -224,6 +225,8 @@ final class Planner {
 
     /** Plans a query whose kind is a {@link NewerField}, or a request without a query. */
     private Scoring newerScoring(PrefetchQuery request) {
+        TextInput text = TextInput.of(request.getQuery());
+        if (text != null) return TextQueries.plan(text, request, schema);
         Points.DenseVector weights =
                 NewerField.DBSF.parse(request.getQuery(), Points.DenseVector.parser());
         if (weights != null) return scoreFusion(weights.getDataList(), request.getPrefetchCount());

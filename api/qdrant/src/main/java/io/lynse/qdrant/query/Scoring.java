@@ -5,6 +5,7 @@ import io.lynse.model.row.RowId;
 import io.lynse.model.score.Objective;
 import io.lynse.model.search.OrderedId;
 import io.lynse.model.search.ValueOrder;
+import io.lynse.model.text.PathBm25;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 
@@ -50,6 +51,9 @@ sealed interface Scoring {
 
     record ByFormula(Formula formula) implements Scoring {}
 
+    /** Ranks the points that contain a term of the text. A filter changes no score. */
+    record ByText(String text, PathBm25 field) implements Scoring {}
+
     /**
      * @param weights one weight for each prefetch
      */
@@ -69,7 +73,8 @@ sealed interface Scoring {
             case Nearest nearest ->
                     nearest.space().higherIsBetter() ? Hit.HIGHEST_FIRST : Hit.LOWEST_FIRST;
             case Diverse diverse -> order(diverse.nearest());
-            case ByVectors _, ByFormula _, RankFusion _, ScoreFusion _ -> Hit.HIGHEST_FIRST;
+            case ByVectors _, ByFormula _, ByText _, RankFusion _, ScoreFusion _ ->
+                    Hit.HIGHEST_FIRST;
         };
     }
 }

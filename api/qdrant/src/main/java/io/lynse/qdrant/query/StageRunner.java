@@ -18,6 +18,7 @@ import io.lynse.model.score.Scorer;
 import io.lynse.model.search.Hits;
 import io.lynse.model.search.Query;
 import io.lynse.model.search.ValueOrder;
+import io.lynse.model.text.TextQuery;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.Schema;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -83,6 +85,7 @@ final class StageRunner {
                             byVectors(stage, query, sources, limit, wantsFields);
                     case Scoring.ByFormula(Formula formula) ->
                             byFormula(stage, formula, sources, limit, wantsFields);
+                    case Scoring.ByText query -> byText(stage, query, sources, limit, wantsFields);
                     case Scoring.RankFusion(long k, List<Float> weights) ->
                             fuse(
                                     () -> Fusions.byRank(sources, k, weights),
@@ -108,12 +111,24 @@ final class StageRunner {
 
     /** Orders the results of the prefetches, or all points that match if there is no prefetch. */
     private List<Hit> byValue(Stage stage, ValueOrder order, List<List<Hit>> sources, int limit) {
-        if (sources.isEmpty()) return firstByValue(order, stage.where(), limit);
+        return best(stage, sources, limit, where -> firstByValue(order, where, limit));
+    }
+
+    /**
+     * Runs a search on the results of the prefetches, or on the stage's filter if there is no
+     * prefetch. The search's order of two points must not depend on its filter.
+     */
+    private List<Hit> best(
+            Stage stage,
+            List<List<Hit>> sources,
+            int limit,
+            Function<@Nullable Condition, List<Hit>> search) {
+        if (sources.isEmpty()) return search.apply(stage.where());
         List<Hit> best = List.of();
         for (Condition part :
                 Computations.run(call, () -> Conditions.hasIdInParts(distinctIds(sources)))) {
             best =
-                    Stream.concat(best.stream(), firstByValue(order, part, limit).stream())
+                    Stream.concat(best.stream(), search.apply(part).stream())
                             .sorted(Scoring.order(stage.scoring()))
                             .limit(limit)
                             .toList();
@@ -337,6 +352,33 @@ final class StageRunner {
                     .takeWhile(hit -> threshold == null || hit.score() >= threshold)
                     .toList();
         }
+    }
+
+    private List<Hit> byText(
+            Stage stage,
+            Scoring.ByText query,
+            List<List<Hit>> sources,
+            int limit,
+            boolean withFields) {
+        Float threshold = stage.threshold();
+        return best(stage, sources, limit, where -> searchText(query, where, limit, withFields))
+                .stream()
+                .takeWhile(hit -> threshold == null || hit.score() > threshold)
+                .toList();
+    }
+
+    private List<Hit> searchText(
+            Scoring.ByText query, @Nullable Condition where, int limit, boolean withFields) {
+        Hits found =
+                backend.text()
+                        .searchText(
+                                schema.name(),
+                                TextQuery.onPath(
+                                        query.text(), query.field(), limit, withFields, where),
+                                call.memory(),
+                                call.reading(),
+                                call.deadline());
+        return toHits(found, withFields, score -> score);
     }
 
     private Scorer scorer(

@@ -1,8 +1,13 @@
 package io.lynse.qdrant.rest;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.qdrant.model.NewerField;
+import io.lynse.qdrant.model.TextInput;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Query;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,18 +17,38 @@ final class NewerQueryReader {
     private static final List<String> KINDS =
             Stream.concat(
                             JsonMapping.of(Query.getDescriptor()).alternatives().stream(),
-                            Stream.of("dbsf"))
+                            Stream.of("dbsf", "text"))
                     .toList();
 
     private NewerQueryReader() {}
 
     /** Returns false, and reads nothing, if the query is of another kind. */
     static boolean read(Query.Builder query, JsonNode json) {
-        if (!json.has("dbsf")) return false;
+        if (!json.has("dbsf") && !json.has("text")) return false;
         if (KINDS.stream().filter(json::has).count() > 1)
             throw json.invalid("expected exactly " + JsonNode.oneOf(KINDS));
-        NewerField.DBSF.set(query, weights(json.get("dbsf")).toByteString());
+        if (json.has("text")) {
+            text(json.get("text")).addTo(query);
+        } else {
+            NewerField.DBSF.set(query, weights(json.get("dbsf")).toByteString());
+        }
         return true;
+    }
+
+    /** Refuses unknown keys, because an ignored parameter would change the scores. */
+    private static TextInput text(JsonNode json) {
+        if (json.isString()) return new TextInput(json.utf8(), null, null);
+        json.allowOnly(List.of("query", "scoring"));
+        ByteString text = json.require("query").utf8();
+        if (!json.has("scoring")) return new TextInput(text, null, null);
+        json.get("scoring").allowOnly(List.of("bm25"));
+        JsonNode bm25 = json.get("scoring").require("bm25");
+        bm25.allowOnly(List.of("k", "b"));
+        return new TextInput(text, floatOrNull(bm25.get("k")), floatOrNull(bm25.get("b")));
+    }
+
+    private static @Nullable Float floatOrNull(JsonNode json) {
+        return json.isPresent() ? Float.valueOf(json.float32()) : null;
     }
 
     private static DenseVector weights(JsonNode dbsf) {

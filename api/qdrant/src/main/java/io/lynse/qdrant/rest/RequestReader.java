@@ -50,7 +50,6 @@ final class RequestReader {
     /** The options of later Qdrant releases that change a result, by the type that has them. */
     private static final Map<String, List<String>> NEWER_KEYS =
             Map.of(
-                    "Query", List.of("text"),
                     "QueryPoints", List.of("with_prefetch_scores"),
                     "QueryBatchPoints", List.of("on_error"));
 

@@ -116,7 +116,9 @@ class RestCodecTest {
                     POST /points/count | [] | 400 | Format error in JSON body
                     POST /points/query | {'query':{}} | 400 | query: expected
                     POST /points/query | {'query':{'formula':{'sum':[1,true]}}} | 400 | query.formula.sum[1]
-                    POST /points/query | {'query':{'text':'a'}} | 400 | does not support `query.text`
+                    POST /points/query | {'query':{'text':'a','fusion':'rrf'}} | 400 | query: expected exactly
+                    POST /points/query | {'query':{'text':{'query':'a','scoring':{'bm25':{'k1':1}}}}} | 400 | bm25: unknown field `k1`
+                    POST /points/query | {'query':{'dbsf':{'weight':[1]}}} | 400 | query.dbsf: unknown field `weight`
                     POST /points/discover | {} | 400 | limit
                     PUT | {'vectors':{'size':2,'distance':'dot'}} | 400 | vectors.distance
                     PUT | {'init_from':{'collection':'o'}} | 400 | does not support `init_from`

@@ -13,6 +13,7 @@ import java.util.List;
  * @param fields the fields to search, or empty for all fields
  * @param where the filter that selects the documents, or null for all live rows
  * @param language the language of the collection, which the backend sets
+ * @param path replaces the fields and the language, or is null
  */
 public record TextQuery(
         String text,
@@ -20,7 +21,8 @@ public record TextQuery(
         int k,
         boolean withFields,
         @Nullable Condition where,
-        Language language) {
+        Language language,
+        @Nullable PathBm25 path) {
     public TextQuery {
         fields = List.copyOf(fields);
     }
@@ -31,15 +33,25 @@ public record TextQuery(
             int k,
             boolean withFields,
             @Nullable Condition where) {
-        this(text, fields, k, withFields, where, Language.NONE);
+        this(text, fields, k, withFields, where, Language.NONE, null);
+    }
+
+    public static TextQuery onPath(
+            String text, PathBm25 path, int k, boolean withFields, @Nullable Condition where) {
+        return new TextQuery(text, List.of(), k, withFields, where, Language.NONE, path);
+    }
+
+    /** Returns the filter that selects the documents of the statistics, or null for all. */
+    public @Nullable Condition corpus() {
+        return path == null ? where : null;
     }
 
     public TextQuery withK(int other) {
-        return new TextQuery(text, fields, other, withFields, where, language);
+        return new TextQuery(text, fields, other, withFields, where, language, path);
     }
 
     public TextQuery withLanguage(Language other) {
-        return new TextQuery(text, fields, k, withFields, where, other);
+        return new TextQuery(text, fields, k, withFields, where, other, path);
     }
 
     /**

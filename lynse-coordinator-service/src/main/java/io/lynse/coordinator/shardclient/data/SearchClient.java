@@ -64,10 +64,13 @@ public final class SearchClient {
                     receive(
                             () ->
                                     NodeCalls.exchange(
-                                            query.needsAnalysis()
-                                                    ? calls.stub(deadline)
-                                                            .readAnalyzedTextStatistics()
-                                                    : calls.stub(deadline).readTextStatistics(),
+                                            query.path() != null
+                                                    ? calls.stub(deadline).readPathTextStatistics()
+                                                    : query.needsAnalysis()
+                                                            ? calls.stub(deadline)
+                                                                    .readAnalyzedTextStatistics()
+                                                            : calls.stub(deadline)
+                                                                    .readTextStatistics(),
                                             request,
                                             memory),
                             CorpusStatistics.parser(),
@@ -96,9 +99,12 @@ public final class SearchClient {
                     receive(
                             () ->
                                     NodeCalls.exchange(
-                                            query.needsAnalysis()
-                                                    ? calls.stub(deadline).searchAnalyzedText()
-                                                    : calls.stub(deadline).searchText(),
+                                            query.path() != null
+                                                    ? calls.stub(deadline).searchPathText()
+                                                    : query.needsAnalysis()
+                                                            ? calls.stub(deadline)
+                                                                    .searchAnalyzedText()
+                                                            : calls.stub(deadline).searchText(),
                                             request,
                                             memory),
                             SearchReply.parser(),

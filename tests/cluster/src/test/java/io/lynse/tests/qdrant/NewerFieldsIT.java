@@ -85,7 +85,7 @@ class NewerFieldsIT {
                         "PATCH",
                         path,
                         "{'strict_mode_config': {'enabled': true, 'unindexed_filtering_retrieve':"
-                            + " false}}")
+                                + " false}}")
                 .orFail("strict");
         String formula =
                 "{'prefetch': {'query': [1]}, 'query': {'formula': {'max': [0, {'acosh': 'n'}]}}}";
@@ -118,6 +118,48 @@ class NewerFieldsIT {
         assertRefused(route, body.formatted("{'dbsf': {'weights': [-1]}}"), 422, "weights");
         assertRefused(route, "{'query': {'dbsf': {}}}", 400, "prefetches");
         assertRefused(route, body.formatted("{'formula': {'min': []}}"), 400, "min");
+    }
+
+    @Test
+    void aTextQueryUsesTheAnalysisOfTheCurrentIndex() throws IOException {
+        String path = create("newer-analysis");
+        String query = "{'query': {'text': 'the shoe'}, 'using': 'text'}";
+
+        index(path, "text", "'text'");
+        assertThat(ids(path, query)).containsExactly(3, 1, 2);
+        index(
+                path,
+                "text",
+                "{'type': 'text', 'stopwords': 'english', 'stemmer': {'type': 'snowball',"
+                        + " 'language': 'english'}}");
+        assertThat(ids(path, query)).containsExactly(3, 1);
+        index(path, "text", "{'type': 'text', 'lowercase': false}");
+        assertThat(ids(path, query)).containsExactly(2);
+    }
+
+    @Test
+    void aTextQueryThatCouldGetOtherScoresThanInQdrantIsRefused() throws IOException {
+        String path = create("newer-text");
+        String route = path + "/points/query";
+        String query = "{'query': {'text': 'tea'}, 'using': '%s'}";
+        index(path, "text", "{'type': 'text', 'tokenizer': 'prefix'}");
+        index(path, "parts[].text", "{'type': 'text', 'nested': 'parts'}");
+
+        assertRefused(route, query.formatted(""), 400, "`using`");
+        assertRefused(route, query.formatted("n"), 400, "text index");
+        assertRefused(route, query.formatted("text"), 400, "prefix tokenizer");
+        assertRefused(route, query.formatted("parts[].text"), 400, "array of objects");
+        assertRefused(
+                route,
+                "{'query': {'text': 'tea'}, 'using': 'text', 'params': {'idf': {'corpus': {}}}}",
+                400,
+                "corpus");
+        assertRefused(
+                route,
+                "{'query': {'text': {'query': 'tea', 'scoring': {'bm25': {'b': 2}}}}, 'using':"
+                        + " 'text'}",
+                422,
+                "bm25.b");
     }
 
     private static QueryPoints.Builder acosh(String collection, Expression.Builder operand) {

@@ -39,6 +39,8 @@ class TenantFilterIT {
             points/query {'prefetch': [{FILTER}, {$}], 'query': {'fusion': 'rrf'}, 'with_payload': true}
             points/query {'prefetch': {$}, 'query': {'sample': 'random'}, 'with_payload': true}
             points/query/batch {'searches': [{FILTER}, {$}]}
+            points/query {$, 'query': {'text': 'mine foreign'}, 'using': 'words', 'with_payload': true}
+            points/query {'prefetch': [{FILTER}, {$}], 'query': {'dbsf': {}}, 'with_payload': true}
             points/query/groups {$, 'query': [1], 'group_by': 'tenant'}
             points/query/groups {'prefetch': {$}, 'query': [1], 'group_by': 'tenant'}
             points/search {$, 'vector': [1], 'limit': 9}
@@ -87,6 +89,7 @@ class TenantFilterIT {
                         "'must': {'key': 'other', 'match': {'value': 'a'}}",
                         "'must': {'key': 'tenant', 'match': {'except': ['a']}}",
                         "'must': {'key': 'tenant', 'match': {'prefix': 'f'}}",
+                        "'must': {'key': 'tenant', 'match': {'substring': 'f'}}",
                         "'must': {'key': 'tenant', 'match': {'value': 'a'}, 'is_empty': false}")) {
             assertRefused(route, "{'filter': {" + filter + "}}");
         }
@@ -153,12 +156,15 @@ class TenantFilterIT {
                         "{'field_name': 'tenant', 'field_schema': {'type': 'keyword', 'is_tenant':"
                                 + " true}}")
                 .orFail("index");
+        send(rest, "PUT", path + "/index", "{'field_name': 'words', 'field_schema': 'text'}")
+                .orFail("text index");
         send(
                         rest,
                         "PUT",
                         path + "/points",
                         "{'batch': {'ids': [1, 2], 'vectors': [[1], [2]], 'payloads': [{'tenant':"
-                                + " 'mine'}, {'tenant': 'foreign'}]}}")
+                                + " 'mine', 'words': 'mine'}, {'tenant': 'foreign', 'words':"
+                                + " 'foreign'}]}}")
                 .orFail("upsert");
         return path;
     }

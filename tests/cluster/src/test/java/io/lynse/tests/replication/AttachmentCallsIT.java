@@ -294,7 +294,9 @@ class AttachmentCallsIT {
         assertThat(red.ids().toList()).isEqualTo(ids(1, 0).toList());
         assertThat(Objects.requireNonNull(red.fields().get(0)).toMap())
                 .containsEntry("text", "red red wine");
-        var plural = new TextQuery("reds", RED.fields(), 10, false, RED.where(), Language.ENGLISH);
+        var plural =
+                new TextQuery("reds", RED.fields(), 10, false, RED.where())
+                        .withLanguage(Language.ENGLISH);
         assertThat(searches.textStatistics(read, COLLECTION, plural, memory, deadline()))
                 .isEqualTo(local);
         assertThat(searches.searchText(read, COLLECTION, plural, null, memory, deadline()).scores())

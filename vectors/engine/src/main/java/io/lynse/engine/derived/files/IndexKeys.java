@@ -8,6 +8,7 @@ import io.lynse.engine.inverted.field.ValueIndexKey;
 import io.lynse.engine.inverted.field.VectorPresenceKey;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
+import io.lynse.engine.inverted.text.PathTextIndexKey;
 import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.engine.multivector.MultivectorIndexKey;
 import io.lynse.engine.read.StampIndex;
@@ -43,6 +44,7 @@ public final class IndexKeys {
             case VectorPresenceKey.KIND -> VectorPresenceKey.parse(parameters);
             case MatchIndexKey.KIND -> MatchIndexKey.parse(parameters);
             case TextIndexKey.KIND -> TextIndexKey.parse(parameters);
+            case PathTextIndexKey.KIND -> PathTextIndexKey.parse(parameters);
             case SparseIndexKey.KIND ->
                     SparseIndexKey.of(parameters.isEmpty() ? null : parameters.getFirst());
             case MultivectorIndexKey.KIND -> MultivectorIndexKey.parse(parameters);

@@ -2,19 +2,19 @@ package io.lynse.engine.inverted.text;
 
 import io.lynse.model.text.TextStatistics;
 
-/** The BM25 formula for one corpus, with k1 = 1.2 and b = 0.75. */
+/** The BM25 formula for one corpus. */
 final class Bm25 {
-    private static final double K1 = 1.2;
-    private static final double B = 0.75;
-    private static final double BASE = K1 * (1 - B);
-
+    private final double k1;
+    private final double base;
     private final long documents;
     private final double perToken;
 
-    Bm25(TextStatistics statistics) {
+    Bm25(TextStatistics statistics, double k1, double b) {
+        this.k1 = k1;
+        base = k1 * (1 - b);
         documents = statistics.documents();
         double averageLength = Math.max(1, (double) statistics.tokens() / Math.max(1, documents));
-        perToken = K1 * B / averageLength;
+        perToken = k1 * b / averageLength;
     }
 
     /**
@@ -26,12 +26,12 @@ final class Bm25 {
         double others = Math.max(0, documents - documentFrequency);
         // StrictMath gives the same bits on every node.
         return occurrences
-                * (K1 + 1)
+                * (k1 + 1)
                 * StrictMath.log1p((others + 0.5) / (documentFrequency + 0.5));
     }
 
     double score(double weight, float frequency, int length) {
-        return weight * frequency / (frequency + BASE + perToken * length);
+        return weight * frequency / (frequency + base + perToken * length);
     }
 
     /**
@@ -40,7 +40,7 @@ final class Bm25 {
      * @param densityMax the largest quotient of term frequency and document length
      */
     double scoreMax(double weight, float frequencyMax, float densityMax) {
-        // If the term has no postings, both maxima are 0, and so is the bound.
-        return weight / (1 + BASE / frequencyMax + perToken / densityMax);
+        if (frequencyMax == 0) return 0; // the term has no postings
+        return weight / (1 + base / frequencyMax + perToken / densityMax);
     }
 }

@@ -8,6 +8,7 @@ import io.lynse.model.text.Language;
 import org.apache.lucene.util.BytesRef;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The distinct terms of a text query, in alphabetical order. */
@@ -22,10 +23,19 @@ record QueryTerms(List<QueryTerm> terms) {
      * @throws LynseException InvalidArgument if the text is too long or has too many terms
      */
     static QueryTerms of(String text, Language language) {
-        if (text.length() > CHARS_MAX) throw tooLarge(text.length(), "characters", CHARS_MAX);
+        checkLength(text);
         var counts = new TreeMap<String, Integer>();
         Tokenizer.forQueries(language)
                 .split(text, token -> counts.merge(token.utf8ToString(), 1, Integer::sum));
+        return of(counts);
+    }
+
+    static void checkLength(String text) {
+        if (text.length() > CHARS_MAX) throw tooLarge(text.length(), "characters", CHARS_MAX);
+    }
+
+    /** Returns the terms with these numbers of occurrences. */
+    static QueryTerms of(SortedMap<String, Integer> counts) {
         if (counts.size() > TERMS_MAX) throw tooLarge(counts.size(), "distinct terms", TERMS_MAX);
         return new QueryTerms(
                 counts.entrySet().stream()

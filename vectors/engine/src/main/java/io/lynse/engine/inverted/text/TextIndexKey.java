@@ -1,9 +1,5 @@
 package io.lynse.engine.inverted.text;
 
-import io.lynse.engine.derived.cache.BuildMemory;
-import io.lynse.engine.inverted.postings.InvertedIndex;
-import io.lynse.engine.inverted.postings.PostingsKey;
-import io.lynse.engine.segment.PartRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.text.Language;
@@ -18,8 +14,7 @@ import java.util.stream.Stream;
  *
  * @param fields the field names, or empty for all fields
  */
-public record TextIndexKey(List<String> fields, Language language)
-        implements PostingsKey<TextIndex> {
+public record TextIndexKey(List<String> fields, Language language) implements Bm25IndexKey {
     public static final String KIND = "bm25";
 
     static final int FIELDS_MAX = 256;
@@ -59,21 +54,17 @@ public record TextIndexKey(List<String> fields, Language language)
     }
 
     @Override
-    public boolean hasValues() {
-        return true;
+    public String source() {
+        return String.join("+", fields);
     }
 
     @Override
-    public TextIndex open(InvertedIndex postings) {
-        return new TextIndex(postings);
+    public RowAnalyzer newAnalyzer() {
+        return new FieldAnalyzer(fields, language)::addTokens;
     }
 
     @Override
-    public RowIndexer indexer(PartRows rows, BuildMemory memory) {
-        var analyzer = new FieldAnalyzer(fields, language);
-        return (row, builder) -> {
-            analyzer.addTokens(rows.fields(row), builder);
-            TextIndex.addLength(builder);
-        };
+    public QueryTerms queryTerms(String text) {
+        return QueryTerms.of(text, language);
     }
 }

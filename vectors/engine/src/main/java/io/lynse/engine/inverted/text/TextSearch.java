@@ -19,6 +19,7 @@ import io.lynse.model.index.Metric;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.SearchProfile;
 import io.lynse.model.search.Hits;
+import io.lynse.model.text.PathBm25;
 import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 
@@ -52,7 +53,7 @@ final class TextSearch {
     private final List<ViewPart> parts;
     private final TextQuery query;
     private final QueryTerms terms;
-    private final TextIndexKey key;
+    private final Bm25IndexKey key;
     private final RequestMemory memory;
     private final Deadline deadline;
     private final WorkTimer timer;
@@ -69,8 +70,8 @@ final class TextSearch {
         this.memory = memory;
         this.deadline = deadline;
         parts = scope.view().parts();
-        terms = QueryTerms.of(query.text(), query.language());
-        key = new TextIndexKey(query.fields(), query.language());
+        key = Bm25IndexKey.of(query);
+        terms = key.queryTerms(query.text());
         timer = new WorkTimer(deadline);
         memory.countHeap(TERM_BYTES * terms.terms().size());
     }
@@ -98,7 +99,11 @@ final class TextSearch {
     Hits rank(TextStatistics statistics) throws IOException {
         long hitsMax = Math.min(query.k(), scope.view().counts().live());
         memory.countHeap(PostingScorer.BYTES + PartRanking.HIT_BYTES * hitsMax);
-        var bm25 = new Bm25(statistics);
+        PathBm25 path = query.path();
+        Bm25 bm25 =
+                path == null
+                        ? new Bm25(statistics, PathBm25.DEFAULT_K1, PathBm25.DEFAULT_B)
+                        : new Bm25(statistics, path.k1(), path.b());
         List<WeightedTerm> weighted = weigh(bm25, statistics);
         var ranked = new RankedRows(scope.view(), Metric.IP, query.k(), OptionalDouble.empty());
         var scorer = new PostingScorer(timer);
@@ -161,7 +166,7 @@ final class TextSearch {
             int scanned = remaining > 0 ? scan(part, covered, visitor) : 0;
             if (scorer != null && timer.profile() instanceof SearchProfile profile) {
                 long _ = scorer.takeRowsRead(); // The scan has counted these rows.
-                String fields = String.join("+", key.fields());
+                String fields = key.source();
                 profile.record("text", fields, SearchProfile.INVERTED_INDEX, covered, indexed);
                 profile.record("text", fields, SearchProfile.SCAN, remaining, scanned);
             }
@@ -184,7 +189,7 @@ final class TextSearch {
         if (part instanceof MemtableView) scope.view().recordScan(1);
         FixedBitSet selected = scope.selected(partIndex);
         PartRows rows = part.rows();
-        var analyzer = new FieldAnalyzer(key.fields(), key.language());
+        Bm25IndexKey.RowAnalyzer analyzer = key.newAnalyzer();
         TermDictionary dictionary = terms.dictionary();
         dictionary.add(TextIndex.LENGTH);
         memory.countHeap(SCAN_BYTES);

@@ -11,6 +11,7 @@ import io.lynse.engine.inverted.field.FieldPath;
 import io.lynse.engine.inverted.field.ValueIndexKey;
 import io.lynse.engine.inverted.postings.IndexFile;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
+import io.lynse.engine.inverted.text.PathTextIndexKey;
 import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.engine.read.StampIndex;
 import io.lynse.engine.view.ReadView;
@@ -79,6 +80,7 @@ class IndexFileBuilderTest {
                 new ValueIndexKey(path, null),
                 new ValueIndexKey(path, ValueOrder.Kind.TIME),
                 new TextIndexKey(List.of(), Language.ITALIAN),
+                new PathTextIndexKey(path, Analysis.parse(List.of("stemmer=german", "stopword=a"))),
                 SparseIndexKey.of(null),
                 SparseIndexKey.of(""),
                 StampIndex.KEY);

@@ -25,6 +25,7 @@ const KINDS = {
   multivector: 'Multivector',
   sparse: 'Sparse',
   bm25: 'Text search',
+  path_bm25: 'Text query',
   match: 'Text filter',
   field: 'Field filter',
   elements: 'Typed filter',
