@@ -211,6 +211,36 @@ def test_text_queries(lynse: Remote, reference: Reference) -> None:
     compare(scenario, lynse, reference)
 
 
+def test_prefetch_scores_and_errors_of_single_queries(lynse: Remote, reference: Reference) -> None:
+    nearest = [m.Prefetch(query=dense(QUERY), using=using, limit=12) for using in ("text", "title")]
+    prefetch = [m.Prefetch(prefetch=nearest, query=dense("log"), using="text"), m.Prefetch(filter=match("topic", "search"))]
+    batch = [
+        m.QueryRequest(query=5000, using="text"),
+        m.QueryRequest(query=m.TextQuery(text=QUERY), using="unindexed"),
+        m.QueryRequest(query=10, using="text"),  # the point lacks this vector
+        m.QueryRequest(query=dense(QUERY), using="text", prefetch=nearest, with_prefetch_scores=True),
+    ]
+
+    def traces(points: list[m.ScoredPoint]) -> list[dict[str, Any]]:
+        return [point.model_dump(include={"id", "prefetch"}) for point in points]
+
+    def scenario(target: Target) -> Steps:
+        client, name = target.client, target.name
+        load(target)
+        for wanted in (True, False):
+            found = client().query_points(name, dense(QUERY), using="title", prefetch=prefetch, limit=20, with_prefetch_scores=wanted)
+            yield f"prefetch scores {wanted}", traces(found.points)
+        for number, response in enumerate(client().query_batch_points(name, batch, on_error=m.BatchErrorMode.QUERY)):
+            error = response.error
+            yield f"query {number}", (traces(response.points), error and (error.code, error.point_id))
+
+    compare(scenario, lynse, reference)
+    with pytest.raises((UnexpectedResponse, grpc.RpcError)):
+        lynse.client().query_batch_points(lynse.name, batch, on_error=m.BatchErrorMode.BATCH)
+    with pytest.raises((UnexpectedResponse, grpc.RpcError)):
+        lynse.client().query_batch_points(f"{lynse.name}_absent", batch, on_error=m.BatchErrorMode.QUERY)
+
+
 def test_distance_matrices(lynse: Remote, reference: Reference) -> None:
     def scenario(target: Target) -> Steps:
         client, name = target.client, target.name

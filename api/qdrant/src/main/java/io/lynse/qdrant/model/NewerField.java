@@ -14,6 +14,8 @@ import io.qdrant.client.grpc.Common.Match;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Expression;
 import io.qdrant.client.grpc.Points.Query;
+import io.qdrant.client.grpc.Points.QueryBatchPoints;
+import io.qdrant.client.grpc.Points.QueryPoints;
 import io.qdrant.client.grpc.Points.SumExpression;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,10 @@ public enum NewerField {
     ACOSH(Expression.getDescriptor(), 20, Expression.getDescriptor()),
     MAX(Expression.getDescriptor(), 21, SumExpression.getDescriptor()),
     MIN(Expression.getDescriptor(), 22, SumExpression.getDescriptor()),
+    /** See {@link PrefetchResult}. */
+    WITH_PREFETCH_SCORES(QueryPoints.getDescriptor(), 16, null),
+    /** See {@link BatchError}. */
+    ON_ERROR(QueryBatchPoints.getDescriptor(), 5, null),
     /** See {@link TextInput}. */
     TEXT(Query.getDescriptor(), 12, null),
     /** The components of the vector are the weights. */

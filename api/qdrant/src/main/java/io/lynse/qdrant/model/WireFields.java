@@ -1,6 +1,7 @@
 package io.lynse.qdrant.model;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 
@@ -23,6 +24,15 @@ final class WireFields {
     static @Nullable Float float32(UnknownFieldSet fields, int number) {
         Integer bits = last(fields.getField(number).getFixed32List());
         return bits == null ? null : Float.valueOf(Float.intBitsToFloat(bits));
+    }
+
+    /** Parses a message that this process has written. */
+    static UnknownFieldSet parseOwn(ByteString message) {
+        try {
+            return UnknownFieldSet.parseFrom(message);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("cannot parse a part of a response", impossible);
+        }
     }
 
     static Field of(ByteString value) {

@@ -63,6 +63,9 @@ final class Planner {
         /** Returns the points that exist, with their vectors of one name. */
         List<WholeRow> points(Schema collection, List<RowId> ids, String vectorName);
 
+        /** Receives the example that does not exist, before the planner throws for it. */
+        default void onMissingPoint(PointId id) {}
+
         /** Charges the request for a copy of a vector or a filter. */
         default void countCopy(long bytes) {}
 
@@ -512,7 +515,10 @@ final class Planner {
         for (PointId pointId : ids) {
             RowId id = PointIds.toRowId(pointId, source);
             WholeRow row = rows.get(id);
-            if (row == null) throw QdrantErrors.missingPoint(id);
+            if (row == null) {
+                lookup.onMissingPoint(pointId);
+                throw QdrantErrors.missingPoint(id);
+            }
             // As in Qdrant, a missing point is reported before an unknown vector name.
             VectorData vector =
                     decoded.computeIfAbsent(id, _ -> Scorers.vectorOf(row, source.vector(name)));

@@ -2,6 +2,8 @@ package io.lynse.qdrant.query;
 
 import io.lynse.backend.Backend;
 import io.lynse.compute.TimeSlice;
+import io.lynse.error.LynseException;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.http.limit.Limits;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.page.WholeRowRequest;
@@ -9,9 +11,11 @@ import io.lynse.model.row.Ids;
 import io.lynse.model.row.RowId;
 import io.lynse.model.row.WholeRow;
 import io.lynse.qdrant.collection.Schemas;
+import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.Call;
 import io.lynse.qdrant.model.Computations;
 import io.lynse.qdrant.model.PointIds;
+import io.lynse.qdrant.model.PrefetchResult;
 import io.lynse.qdrant.model.Schema;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.point.Projection;
@@ -45,6 +49,8 @@ import io.qdrant.client.grpc.Points.SearchPoints;
 import io.qdrant.client.grpc.Points.SearchResponse;
 import io.qdrant.client.grpc.Points.WithLookup;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +58,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Serves the query, search, recommend and discover requests, with their batches and groups. */
@@ -107,6 +115,10 @@ public final class Queries {
     }
 
     public QueryBatchResponse queryBatch(QueryBatchPoints request, Call call) {
+        if (BatchError.isRequested(request))
+            return QueryBatchResponse.newBuilder()
+                    .addAllResult(runSeparately(request, call))
+                    .build();
         return QueryBatchResponse.newBuilder()
                 .addAllResult(
                         runAll(
@@ -185,21 +197,82 @@ public final class Queries {
                 });
     }
 
+    /** Runs a batch in which an invalid query fails alone. A missing collection fails the batch. */
+    private List<BatchResult> runSeparately(QueryBatchPoints batch, Call call) {
+        QueryLimits.require(
+                "searches in a batch", batch.getQueryPointsCount(), QueryLimits.BATCH_MAX);
+        String collection = batch.getCollectionName();
+        var reader = new PointReader(backend, schemas.load(collection, call), call);
+        List<BatchResult> results = new ArrayList<>();
+        var slice = new TimeSlice(System::nanoTime);
+        for (QueryPoints request : batch.getQueryPointsList()) {
+            reader.checkDeadline();
+            var missing = new AtomicReference<@Nullable PointId>();
+            try {
+                List<ScoredPoint> points =
+                        schemas.with(
+                                collection,
+                                call,
+                                schema -> run(request, schema, call, missing::set));
+                results.add(BatchResult.newBuilder().addAllResult(points).build());
+            } catch (HttpRejection | LynseException failed) {
+                BatchError error = BatchError.causedByQuery(failed, missing.get());
+                if (error == null) throw failed;
+                results.add(error.toResult());
+                call.memory().countHeap(Hit.HEAP_BYTES + results.getLast().getSerializedSize());
+            }
+            slice.pauseIfExpired();
+        }
+        return results;
+    }
+
     private List<ScoredPoint> run(QueryPoints request, Schema schema, Call call) {
+        return run(request, schema, call, _ -> {});
+    }
+
+    private List<ScoredPoint> run(
+            QueryPoints request, Schema schema, Call call, Consumer<PointId> onMissing) {
         Projection projection =
                 Projection.of(request.getWithPayload(), request.getWithVectors(), schema);
         // The intermediate results are released before the next query of a batch.
         try (RequestMemory memory = call.memory().sibling()) {
             Call step = call.with(memory);
-            Stage stage = Planner.plan(request, schema, lookup(step));
+            Stage stage = Planner.plan(request, schema, lookup(step, onMissing));
             int offset = Planner.offset(request);
             boolean wantsFields =
                     projection.needsFields() && !projection.needsVectors() && offset == 0;
-            List<Hit> hits = new StageRunner(backend, limits, schema, step).run(stage, wantsFields);
-            return new PointReader(backend, schema, call)
-                    .scoredPoints(
-                            hits.subList(Math.min(offset, hits.size()), hits.size()), projection);
+            PrefetchTrace trace =
+                    PrefetchResult.isRequested(request) && request.getPrefetchCount() > 0
+                            ? new PrefetchTrace()
+                            : null;
+            List<Hit> hits =
+                    new StageRunner(backend, limits, schema, step).run(stage, wantsFields, trace);
+            List<ScoredPoint> points =
+                    new PointReader(backend, schema, call)
+                            .scoredPoints(
+                                    hits.subList(Math.min(offset, hits.size()), hits.size()),
+                                    projection);
+            return trace == null ? points : withPrefetchScores(points, trace, call);
         }
+    }
+
+    private static List<ScoredPoint> withPrefetchScores(
+            List<ScoredPoint> points, PrefetchTrace trace, Call call) {
+        List<ScoredPoint> traced = new ArrayList<>(points.size());
+        Computations.forEach(
+                call,
+                points,
+                point -> {
+                    List<PrefetchResult> results = trace.resultsOf(point.getId());
+                    traced.add(PrefetchResult.attach(point, results));
+                    call.memory()
+                            .countHeap(
+                                    Hit.HEAP_BYTES * (1 + results.size())
+                                            + traced.getLast()
+                                                    .getUnknownFields()
+                                                    .getSerializedSize());
+                });
+        return traced;
     }
 
     private GroupsResult groups(QueryPointGroups request, Call call) {
@@ -211,7 +284,7 @@ public final class Queries {
         Projection projection =
                 Projection.of(request.getWithPayload(), request.getWithVectors(), schema);
         Grouping grouping = Grouping.of(request);
-        Stage stage = Planner.plan(OlderRequests.ungrouped(request), schema, lookup(call));
+        Stage stage = Planner.plan(OlderRequests.ungrouped(request), schema, lookup(call, _ -> {}));
         Map<Object, List<Hit>> groups =
                 new GroupRunner(backend, limits, schema, call, grouping).run(stage);
         Map<Object, RetrievedPoint> related =
@@ -282,8 +355,13 @@ public final class Queries {
         return byKey;
     }
 
-    private Planner.Lookup lookup(Call call) {
+    private Planner.Lookup lookup(Call call, Consumer<PointId> onMissing) {
         return new Planner.Lookup() {
+            @Override
+            public void onMissingPoint(PointId id) {
+                onMissing.accept(id);
+            }
+
             @Override
             public Schema collection(String name) {
                 return schemas.loadReferenced(name, call);

@@ -61,12 +61,23 @@ final class StageRunner {
      * @param wantsFields whether to include the payloads if that needs no further read
      */
     List<Hit> run(Stage stage, boolean wantsFields) {
+        return run(stage, wantsFields, null);
+    }
+
+    /** Like {@link #run(Stage, boolean)}, and records the results of the prefetches in a trace. */
+    List<Hit> run(Stage stage, boolean wantsFields, @Nullable PrefetchTrace trace) {
         reader.checkDeadline();
         List<List<Hit>> sources = new ArrayList<>(stage.prefetches().size());
         for (Stage prefetch : stage.prefetches()) {
             long filterBytes = Conditions.andBytes(prefetch.where(), stage.where());
             call.memory().countHeap(filterBytes);
-            sources.add(run(prefetch.and(stage.where()), false));
+            var inner = new PrefetchTrace();
+            List<Hit> found = run(prefetch.and(stage.where()), false, trace == null ? null : inner);
+            sources.add(found);
+            if (trace != null) {
+                call.memory().countHeap(found.size() * Hit.HEAP_BYTES);
+                trace.add(prefetch.scoring(), found, inner);
+            }
             call.memory().uncountHeap(filterBytes);
         }
         int limit = bounded(stage.limit());

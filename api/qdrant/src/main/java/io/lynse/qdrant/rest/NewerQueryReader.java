@@ -2,10 +2,14 @@ package io.lynse.qdrant.rest;
 
 import com.google.protobuf.ByteString;
 
+import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.NewerField;
+import io.lynse.qdrant.model.PrefetchResult;
 import io.lynse.qdrant.model.TextInput;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Query;
+import io.qdrant.client.grpc.Points.QueryBatchPoints;
+import io.qdrant.client.grpc.Points.QueryPoints;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,21 @@ final class NewerQueryReader {
             NewerField.DBSF.set(query, weights(json.get("dbsf")).toByteString());
         }
         return true;
+    }
+
+    static void readOptions(QueryPoints.Builder request, JsonNode json) {
+        JsonNode withScores = json.get("with_prefetch_scores");
+        if (withScores.isPresent() && withScores.bool()) PrefetchResult.request(request);
+    }
+
+    static void readOptions(QueryBatchPoints.Builder batch, JsonNode json) {
+        JsonNode mode = json.get("on_error");
+        if (!mode.isPresent()) return;
+        switch (mode.string()) {
+            case "fail_batch" -> {}
+            case "fail_query" -> NewerField.ON_ERROR.set(batch, BatchError.FAIL_QUERY);
+            default -> throw mode.wrongType("`fail_batch` or `fail_query`");
+        }
     }
 
     /** Refuses unknown keys, because an ignored parameter would change the scores. */

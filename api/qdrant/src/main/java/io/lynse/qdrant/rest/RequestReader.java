@@ -47,12 +47,6 @@ final class RequestReader {
     private static final WithPayloadSelector WHOLE_PAYLOAD =
             WithPayloadSelector.newBuilder().setEnable(true).build();
 
-    /** The options of later Qdrant releases that change a result, by the type that has them. */
-    private static final Map<String, List<String>> NEWER_KEYS =
-            Map.of(
-                    "QueryPoints", List.of("with_prefetch_scores"),
-                    "QueryBatchPoints", List.of("on_error"));
-
     private RequestReader() {}
 
     static void read(Message.Builder target, JsonNode json) {
@@ -115,6 +109,8 @@ final class RequestReader {
                     delete.setPoints(selector(json));
             case PointsUpdateOperation.ClearPayload.Builder clear ->
                     clear.setPoints(selector(json));
+            case Points.QueryPoints.Builder query -> NewerQueryReader.readOptions(query, json);
+            case Points.QueryBatchPoints.Builder batch -> NewerQueryReader.readOptions(batch, json);
             case SearchPoints.Builder _, SearchPointGroups.Builder _ ->
                     searchVector(target, json.require("vector"));
             case RecommendPoints.Builder _, RecommendPointGroups.Builder _ -> {
@@ -134,12 +130,6 @@ final class RequestReader {
         JsonMapping mapping = JsonMapping.of(target.getDescriptorForType());
         json.allowOnlyIfStrict(mapping.knownKeys());
         Map<?, ?> object = json.object();
-        for (String key :
-                NEWER_KEYS.getOrDefault(target.getDescriptorForType().getName(), List.of())) {
-            if (object.get(key) != null)
-                throw QdrantErrors.unsupported(
-                        "`" + json.get(key).path() + "`, which is newer than Qdrant 1.19");
-        }
         int chosen = 0;
         for (JsonMapping.Member member : mapping.members()) {
             String key = member.key();

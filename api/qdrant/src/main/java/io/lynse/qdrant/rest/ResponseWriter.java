@@ -6,7 +6,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import io.lynse.http.codec.JsonOut;
+import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.JsonValues;
+import io.lynse.qdrant.model.PrefetchResult;
 import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.BinaryQuantizationQueryEncoding;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
@@ -52,6 +54,7 @@ import io.qdrant.client.grpc.Points.WithVectorsSelector;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -139,12 +142,26 @@ final class ResponseWriter {
                 results,
                 result -> {
                     Message request = remaining.next();
-                    if (request instanceof QueryPoints) {
+                    BatchError error = BatchError.of(result);
+                    if (error != null) {
+                        failedQuery(error);
+                    } else if (request instanceof QueryPoints) {
                         queryResult(result.getResultList(), request);
                     } else {
                         hits(result.getResultList(), Parts.of(request));
                     }
                 });
+    }
+
+    private void failedQuery(BatchError error) {
+        out.raw("{\"points\":[],\"error\":{\"code\":")
+                .string(error.code().name().toLowerCase(Locale.ROOT));
+        out.raw(",\"message\":").string(error.message());
+        if (error.missingPoint() != null) {
+            out.raw(",\"point_id\":");
+            id(error.missingPoint());
+        }
+        out.raw("}}");
     }
 
     private void groups(GroupsResult result, Message request) {
@@ -180,8 +197,30 @@ final class ResponseWriter {
                     id(hit.getId());
                     out.raw(",\"version\":").raw(Long.toUnsignedString(hit.getVersion()));
                     out.raw(",\"score\":").number(hit.getScore());
+                    prefetchResults(PrefetchResult.of(hit));
                     endPoint(hit.getPayloadMap(), hit.getVectors(), hit.getOrderValue(), parts);
                 });
+    }
+
+    private void prefetchResults(List<PrefetchResult> results) {
+        if (results.isEmpty()) return;
+        out.raw(",\"prefetch\":");
+        list(results, this::prefetchResult);
+    }
+
+    private void prefetchResult(PrefetchResult result) {
+        if (!result.isFound()) {
+            out.raw("null");
+            return;
+        }
+        out.raw("{\"score\":");
+        if (result.score() == null) {
+            out.raw("null");
+        } else {
+            out.number(result.score().floatValue());
+        }
+        prefetchResults(result.inner());
+        out.raw("}");
     }
 
     private void points(List<RetrievedPoint> points, Parts parts) {
