@@ -87,7 +87,7 @@ import java.util.function.BiFunction;
 public final class QdrantApi {
     /**
      * The version that clients compare with their own. They warn beyond a difference of one minor
-     * version, so this one suits 1.19 to 1.21. The additions after 1.19 are refused.
+     * version, so this one suits 1.19 to 1.21.
      */
     public static final String API_VERSION = "1.20.0";
 
