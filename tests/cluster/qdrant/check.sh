@@ -13,7 +13,7 @@ if [ "${1:-}" = --python-client ]; then
   mkdir -p ../target
   grep -E '^(pytest|qdrant-client)==' requirements.txt >../target/qdrant-client.txt
   python=$(../python/client.sh ../target/qdrant-client.txt lynse-qdrant-client-check)
-  exec "$python" -m pytest -k 'not three_nodes' test_qdrant_client.py \
+  exec "$python" -m pytest -k 'not three_nodes' test_qdrant_client.py test_request_fields.py \
     test_filters.py::test_conditions_that_depend_on_an_index "$@"
 fi
 
