@@ -83,6 +83,7 @@ public final class CollectionReads {
                         .setPointsCount(points)
                         .setIndexedVectorsCount(Math.min(points, progress.indexedRows()))
                         .setConfig(config(schema));
+        info.addAllWarnings(ConfigWarnings.of(info.getConfig()));
         boolean counts = !progress.lacksFieldIndexes() || points <= SCANNED_POINTS_MAX;
         schema.payloadIndexes()
                 .forEach(
