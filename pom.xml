@@ -308,7 +308,7 @@
               <skip>${lynse.format.skip}</skip>
               <executable>${lynse.java}</executable>
               <commandlineArgs>
-                -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -jar "${settings.localRepository}/com/google/googlejavaformat/google-java-format/${google-java-format.version}/google-java-format-${google-java-format.version}-all-deps.jar"
+                -XX:+UseParallelGC -jar "${settings.localRepository}/com/google/googlejavaformat/google-java-format/${google-java-format.version}/google-java-format-${google-java-format.version}-all-deps.jar"
                 --aosp ${lynse.format.mode} @target/sources.txt
               </commandlineArgs>
             </configuration>
