@@ -23,6 +23,7 @@ import io.qdrant.client.grpc.Collections.Modifier;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** Resolves the collection of a request, and reads its {@link Schema}. */
@@ -47,13 +48,26 @@ public final class Schemas {
      * has changed, or if the collection was recreated and the request reached the new one.
      */
     public <T> T with(String collectionOrAlias, Call call, Function<Schema, T> request) {
+        return with(collectionOrAlias, call, new AtomicBoolean(), request);
+    }
+
+    /**
+     * Like {@link #with(String, Call, Function)}, for one query of a batch.
+     *
+     * @param refreshed shared by the batch, which then reads the metadata's quorum at most once
+     */
+    public <T> T with(
+            String collectionOrAlias,
+            Call call,
+            AtomicBoolean refreshed,
+            Function<Schema, T> request) {
         Loaded used = loadWithId(collectionOrAlias, call);
         try {
             T result = request.apply(used.schema());
             if (!wasRecreated(used)) return result;
         } catch (HttpRejection | LynseException failed) {
             if (!isInvalidInput(failed)) throw failed;
-            backend.catalog().refresh();
+            if (!refreshed.getAndSet(true)) backend.catalog().refresh();
             if (loadWithId(collectionOrAlias, call).equals(used)) throw failed;
         }
         return request.apply(load(collectionOrAlias, call));

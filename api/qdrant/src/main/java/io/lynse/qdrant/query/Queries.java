@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -205,6 +206,7 @@ public final class Queries {
         var reader = new PointReader(backend, schemas.load(collection, call), call);
         List<BatchResult> results = new ArrayList<>();
         var slice = new TimeSlice(System::nanoTime);
+        var refreshed = new AtomicBoolean();
         for (QueryPoints request : batch.getQueryPointsList()) {
             reader.checkDeadline();
             var missing = new AtomicReference<@Nullable PointId>();
@@ -213,11 +215,13 @@ public final class Queries {
                         schemas.with(
                                 collection,
                                 call,
+                                refreshed,
                                 schema -> run(request, schema, call, missing::set));
                 results.add(BatchResult.newBuilder().addAllResult(points).build());
             } catch (HttpRejection | LynseException failed) {
                 BatchError error = BatchError.causedByQuery(failed, missing.get());
                 if (error == null) throw failed;
+                Schema _ = schemas.load(collection, call); // The collection may be what is missing.
                 results.add(error.toResult());
                 call.memory().countHeap(Hit.HEAP_BYTES + results.getLast().getSerializedSize());
             }

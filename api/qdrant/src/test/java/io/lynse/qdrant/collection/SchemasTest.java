@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs requests on a catalog whose local copy lags behind a recreated collection. */
 class SchemasTest {
@@ -59,6 +60,7 @@ class SchemasTest {
                             fake(ValueOperations.class)));
     private CollectionInfo local = collection(1, 2);
     private CollectionInfo latest = local;
+    private int refreshes;
 
     @Test
     void aRequestThatAnOutdatedSchemaRejectsRunsAgain() {
@@ -89,6 +91,19 @@ class SchemasTest {
         assertThat(dimension).isEqualTo(3);
     }
 
+    @Test
+    void theInvalidQueriesOfABatchRefreshTheCatalogOnce() {
+        var refreshed = new AtomicBoolean();
+
+        for (int query = 0; query < 3; query++) {
+            assertThatThrownBy(
+                            () -> schemas.with("c", CALL, refreshed, this::requireThreeDimensions))
+                    .isInstanceOf(HttpRejection.class);
+        }
+
+        assertThat(refreshes).isOne();
+    }
+
     private boolean requireThreeDimensions(Schema schema) {
         dimensionsSeen.add(schema.mainDimension());
         if (schema.mainDimension() != 3) throw QdrantErrors.wrongInput("dimension");
@@ -116,7 +131,10 @@ class SchemasTest {
                                     case "describeCollection" -> local;
                                     case "properties" -> new TreeMap<String, String>();
                                     case "listVectorFields" -> List.of();
-                                    case "refresh" -> local = latest;
+                                    case "refresh" -> {
+                                        refreshes++;
+                                        yield local = latest;
+                                    }
                                     default ->
                                             throw new UnsupportedOperationException(
                                                     method.getName());
