@@ -33,8 +33,6 @@ public record MatchIndexKey(ElementPath path, TermSplitter splitter)
     /** Marks the rows that have more than one string. It is not valid UTF-8, so it is no term. */
     public static final BytesRef SEVERAL_STRINGS = new BytesRef(new byte[] {(byte) 0xFF});
 
-    private static final int STEPS_PER_CHECK = 1 << 16;
-
     /** Returns the key that {@code TEXT_MATCH} uses with an analysis. */
     public static MatchIndexKey of(ElementPath path, Analysis analysis) {
         return new MatchIndexKey(path, new TermSplitter.Analyzed(new Analyzer(analysis)));
@@ -74,7 +72,7 @@ public record MatchIndexKey(ElementPath path, TermSplitter splitter)
     public RowIndexer indexer(PartRows rows, BuildMemory memory) {
         var picker = new FieldPicker(List.of(path.root()));
         var buffer = new BytesRefBuilder();
-        IntConsumer cost = stoppingAtIntervals(memory);
+        IntConsumer cost = memory.stoppingAtIntervals();
         return (row, builder) -> {
             int strings = 0;
             for (Object element : path.elements(picker.pick(rows.fields(row), 0)[0], cost)) {
@@ -98,20 +96,5 @@ public record MatchIndexKey(ElementPath path, TermSplitter splitter)
             boolean splitsCharacter = (term.bytes[term.offset + length] & 0xC0) == 0x80;
             if (!splitsCharacter) builder.add(new BytesRef(term.bytes, term.offset, length));
         }
-    }
-
-    /** Lets a build pause or stop inside a long string. */
-    private static IntConsumer stoppingAtIntervals(BuildMemory memory) {
-        return new IntConsumer() {
-            private long stepsSinceCheck;
-
-            @Override
-            public void accept(int steps) {
-                stepsSinceCheck += steps;
-                if (stepsSinceCheck < STEPS_PER_CHECK) return;
-                stepsSinceCheck = 0;
-                memory.reserve(0);
-            }
-        };
     }
 }

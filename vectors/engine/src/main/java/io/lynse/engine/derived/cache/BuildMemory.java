@@ -1,6 +1,7 @@
 package io.lynse.engine.derived.cache;
 
 import java.util.concurrent.CancellationException;
+import java.util.function.IntConsumer;
 
 /**
  * The memory of one index build. When the build ends, the cache replaces all reservations with the
@@ -9,6 +10,7 @@ import java.util.concurrent.CancellationException;
 public interface BuildMemory {
 
     int ROWS_PER_CHECK = 32;
+    int STEPS_PER_CHECK = 1 << 16;
 
     /**
      * Reserves additional memory. A long build also calls this periodically with 0, so that it can
@@ -22,5 +24,20 @@ public interface BuildMemory {
     /** Lets a loop over rows stop or pause, even if the rows need no memory. */
     default void beforeRow(int row) {
         if (row % ROWS_PER_CHECK == 0) reserve(0);
+    }
+
+    /** Returns a counter of work, which lets a build pause or stop inside a long string. */
+    default IntConsumer stoppingAtIntervals() {
+        return new IntConsumer() {
+            private long stepsSinceCheck;
+
+            @Override
+            public void accept(int steps) {
+                stepsSinceCheck += steps;
+                if (stepsSinceCheck < STEPS_PER_CHECK) return;
+                stepsSinceCheck = 0;
+                reserve(0);
+            }
+        };
     }
 }

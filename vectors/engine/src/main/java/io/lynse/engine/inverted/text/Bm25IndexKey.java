@@ -10,6 +10,8 @@ import io.lynse.engine.segment.PartRows;
 import io.lynse.model.text.PathBm25;
 import io.lynse.model.text.TextQuery;
 
+import java.util.function.IntConsumer;
+
 /** Identifies an index of term frequencies and document lengths, and defines its terms. */
 interface Bm25IndexKey extends PostingsKey<TextIndex> {
 
@@ -27,7 +29,8 @@ interface Bm25IndexKey extends PostingsKey<TextIndex> {
                         ElementPath.ofText(path.path()), Analysis.parse(path.analysis()));
     }
 
-    RowAnalyzer newAnalyzer();
+    /** Returns an analyzer, which may report its work to {@code cost} so that it can be stopped. */
+    RowAnalyzer newAnalyzer(IntConsumer cost);
 
     QueryTerms queryTerms(String text);
 
@@ -46,7 +49,7 @@ interface Bm25IndexKey extends PostingsKey<TextIndex> {
 
     @Override
     default RowIndexer indexer(PartRows rows, BuildMemory memory) {
-        RowAnalyzer analyzer = newAnalyzer();
+        RowAnalyzer analyzer = newAnalyzer(memory.stoppingAtIntervals());
         return (row, builder) -> {
             analyzer.addTokens(rows.fields(row), builder);
             TextIndex.addLength(builder);

@@ -11,6 +11,7 @@ import org.apache.lucene.util.RamUsageEstimator;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** Identifies the BM25 index over the strings at one path, with the terms of a text match. */
@@ -45,16 +46,16 @@ public record PathTextIndexKey(ElementPath path, Analysis analysis) implements B
     }
 
     @Override
-    public RowAnalyzer newAnalyzer() {
+    public RowAnalyzer newAnalyzer(IntConsumer cost) {
         var picker = new FieldPicker(List.of(path.root()));
         var analyzer = new Analyzer(analysis);
         var buffer = new BytesRefBuilder();
         return (encoded, builder) -> {
-            for (Object element : path.elements(picker.pick(encoded, 0)[0], _ -> {})) {
+            for (Object element : path.elements(picker.pick(encoded, 0)[0], cost)) {
                 if (!(element instanceof String text)) continue;
                 analyzer.anyTerm(
                         text,
-                        _ -> {},
+                        cost,
                         term -> {
                             buffer.copyChars(term);
                             builder.add(buffer.get(), 1);

@@ -7,6 +7,7 @@ import io.lynse.model.text.Language;
 import org.apache.lucene.util.RamUsageEstimator;
 
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +60,7 @@ public record TextIndexKey(List<String> fields, Language language) implements Bm
     }
 
     @Override
-    public RowAnalyzer newAnalyzer() {
+    public RowAnalyzer newAnalyzer(IntConsumer cost) {
         return new FieldAnalyzer(fields, language)::addTokens;
     }
 

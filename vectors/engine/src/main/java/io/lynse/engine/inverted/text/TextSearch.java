@@ -189,7 +189,7 @@ final class TextSearch {
         if (part instanceof MemtableView) scope.view().recordScan(1);
         FixedBitSet selected = scope.selected(partIndex);
         PartRows rows = part.rows();
-        Bm25IndexKey.RowAnalyzer analyzer = key.newAnalyzer();
+        Bm25IndexKey.RowAnalyzer analyzer = key.newAnalyzer(timer::spend);
         TermDictionary dictionary = terms.dictionary();
         dictionary.add(TextIndex.LENGTH);
         memory.countHeap(SCAN_BYTES);
