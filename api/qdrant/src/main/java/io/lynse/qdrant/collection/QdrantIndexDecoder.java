@@ -1,10 +1,13 @@
 package io.lynse.qdrant.collection;
 
+import io.lynse.analysis.Analysis;
 import io.lynse.model.index.IndexDeclaration;
 import io.lynse.model.index.IndexDeclaration.Use;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.filter.TextIndexes;
+import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
+import io.qdrant.client.grpc.Collections.TextIndexParams;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,15 +30,19 @@ public final class QdrantIndexDecoder implements IndexDeclaration.Decoder {
             case Float -> field(path, Use.VALUES, Use.NUMBER_ORDER);
             case Datetime -> field(path, Use.TIMES, Use.TIME_ORDER);
             case Geo -> field(path, Use.GEO);
-
-            case Text ->
-                    List.of(
-                            new IndexDeclaration.Text(
-                                    path,
-                                    TextIndexes.analysis(index.getParams().getTextIndexParams())
-                                            .options()));
+            case Text -> text(path, index.getParams().getTextIndexParams());
             case UnknownType, UNRECOGNIZED -> List.of();
         };
+    }
+
+    private static List<IndexDeclaration> text(String path, TextIndexParams params) {
+        Analysis analysis = TextIndexes.analysis(params);
+        var matches = new IndexDeclaration.Text(path, analysis.options());
+        // Text queries refuse the prefix tokenizer.
+        return NewerField.TEXT_SCORING.bytes(params) == null
+                        || analysis.tokenizer() == Analysis.Tokenizer.PREFIX
+                ? List.of(matches)
+                : List.of(matches, new IndexDeclaration.RankedText(path, analysis.options()));
     }
 
     private static List<IndexDeclaration> field(String path, Use... uses) {

@@ -3,6 +3,7 @@ package io.lynse.qdrant.model;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Parser;
@@ -10,6 +11,7 @@ import com.google.protobuf.UnknownFieldSet;
 
 import io.lynse.http.error.HttpRejection;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
+import io.qdrant.client.grpc.Collections.TextIndexParams;
 import io.qdrant.client.grpc.Common.Match;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Expression;
@@ -28,6 +30,8 @@ import java.io.IOException;
  */
 public enum NewerField {
     REQUIRE_TENANT_FILTER(StrictModeConfig.getDescriptor(), 23, null),
+    /** BM25 is the only type, and its message is empty. */
+    TEXT_SCORING(TextIndexParams.getDescriptor(), 12, Empty.getDescriptor()),
     SUBSTRING(Match.getDescriptor(), 12, null),
     ACOSH(Expression.getDescriptor(), 20, Expression.getDescriptor()),
     MAX(Expression.getDescriptor(), 21, SumExpression.getDescriptor()),

@@ -10,7 +10,6 @@ import io.qdrant.client.grpc.Collections.CollectionParamsDiff;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.Datatype;
 import io.qdrant.client.grpc.Collections.HnswConfigDiff;
-import io.qdrant.client.grpc.Collections.TextIndexParams;
 import io.qdrant.client.grpc.Collections.TurboQuantBitSize;
 import io.qdrant.client.grpc.Collections.UpdateCollection;
 import io.qdrant.client.grpc.JsonWithInt.Value;
@@ -33,7 +32,6 @@ public final class NewerHints {
                             Map.of(20, "id_tracker", 21, "rescoring_strategy"),
                     UpdateCollection.getDescriptor(), Map.of(11, "rescoring_strategy"),
                     CollectionParamsDiff.getDescriptor(), Map.of(7, "id_tracker"),
-                    TextIndexParams.getDescriptor(), Map.of(12, "scoring"),
                     SearchParams.getDescriptor(), Map.of(7, "max_sparse_dims"),
                     CreateSnapshotRequest.getDescriptor(), Map.of(2, "wait"),
                     DeleteSnapshotRequest.getDescriptor(), Map.of(3, "wait"));

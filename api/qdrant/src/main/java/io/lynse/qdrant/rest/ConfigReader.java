@@ -1,7 +1,9 @@
 package io.lynse.qdrant.rest;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.CreateCollection;
@@ -64,8 +66,11 @@ final class ConfigReader {
                     keyword.setPrefix(KeywordPrefixParams.getDefaultInstance());
                 }
             }
-            case TextIndexParams.Builder text ->
-                    RequestReader.members(text.setTokenizer(TokenizerType.Word), json);
+            case TextIndexParams.Builder text -> {
+                RequestReader.members(text.setTokenizer(TokenizerType.Word), json);
+                if (json.has("scoring") && !Boolean.FALSE.equals(json.get("scoring").value()))
+                    NewerField.TEXT_SCORING.set(text, ByteString.EMPTY);
+            }
             case StopwordsSet.Builder stopwords when json.isString() ->
                     stopwords.addLanguages(json.string());
             case StemmingAlgorithm.Builder stemmer -> {

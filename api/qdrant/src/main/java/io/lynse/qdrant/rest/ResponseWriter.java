@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.JsonValues;
+import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PrefetchResult;
 import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.BinaryQuantizationQueryEncoding;
@@ -318,7 +319,10 @@ final class ResponseWriter {
                 (Message) params.getField(field),
                 "\"type\":\""
                         + field.getName().replace("_index_params", "\"")
-                        + (params.getKeywordIndexParams().hasPrefix() ? ",\"prefix\":true" : ""));
+                        + (params.getKeywordIndexParams().hasPrefix() ? ",\"prefix\":true" : "")
+                        + (NewerField.TEXT_SCORING.bytes(params.getTextIndexParams()) == null
+                                ? ""
+                                : ",\"scoring\":{\"type\":\"bm25\"}"));
     }
 
     private void unwrapped(Message message) {

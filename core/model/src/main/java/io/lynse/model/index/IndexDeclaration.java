@@ -36,6 +36,13 @@ public sealed interface IndexDeclaration {
         }
     }
 
+    /** Serves text search over one path, with the terms of a text match with these options. */
+    record RankedText(String path, List<String> options) implements IndexDeclaration {
+        public RankedText {
+            options = List.copyOf(options);
+        }
+    }
+
     /** Serves searches of a named sparse vector. */
     record Sparse(String name) implements IndexDeclaration {}
 

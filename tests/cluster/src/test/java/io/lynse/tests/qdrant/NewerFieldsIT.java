@@ -8,6 +8,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.Status;
+import io.lynse.model.index.IndexDeclaration;
+import io.lynse.model.index.IndexDeclaration.RankedText;
+import io.lynse.qdrant.collection.QdrantIndexDecoder;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.access.QdrantChannel;
 import io.lynse.tests.inprocess.EqualNode;
@@ -21,6 +24,8 @@ import io.qdrant.client.grpc.Points.QueryPoints;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.util.Base64;
@@ -138,6 +143,21 @@ class NewerFieldsIT {
     }
 
     @Test
+    void aTextIndexWithScoringDeclaresTheIndexForRanking() throws IOException {
+        String path = create("newer-scoring");
+
+        index(path, "text", "{'type': 'text', 'scoring': false}");
+        assertThat(declarations("newer-scoring")).noneMatch(RankedText.class::isInstance);
+        index(path, "text", "{'type': 'text', 'scoring': {'type': 'bm25'}}");
+
+        assertThat(declarations("newer-scoring")).anyMatch(RankedText.class::isInstance);
+        assertThat(ids(path, "{'query': {'text': 'tea'}, 'using': 'text'}")).containsExactly(2);
+        JsonNode description = rest.get(path).orFail("describe").json();
+        assertThat(description.at("/result/payload_schema/text/params/scoring/type").asString())
+                .isEqualTo("bm25");
+    }
+
+    @Test
     void aTextQueryThatCouldGetOtherScoresThanInQdrantIsRefused() throws IOException {
         String path = create("newer-text");
         String route = path + "/points/query";
@@ -220,14 +240,22 @@ class NewerFieldsIT {
     }
 
     private CollectionConfig storedConfig(String name) throws IOException {
-        String encoded =
-                node.api()
-                        .call(
-                                "/get_collection_config",
-                                Map.of("database_name", "qdrant", "collection_name", name))
-                        .findValue("qdrant.config")
-                        .asString();
-        return CollectionConfig.parseFrom(Base64.getDecoder().decode(encoded));
+        return CollectionConfig.parseFrom(
+                Base64.getDecoder().decode(property(name, "qdrant.config")));
+    }
+
+    private List<IndexDeclaration> declarations(String name) throws IOException {
+        String key = "qdrant.index.text";
+        return new QdrantIndexDecoder().decode(key, property(name, key));
+    }
+
+    private String property(String name, String key) throws IOException {
+        return node.api()
+                .call(
+                        "/get_collection_config",
+                        Map.of("database_name", "qdrant", "collection_name", name))
+                .findValue(key)
+                .asString();
     }
 
     private static UnknownFieldSet flag(int number) {

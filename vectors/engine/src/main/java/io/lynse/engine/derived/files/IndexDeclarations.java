@@ -9,6 +9,7 @@ import io.lynse.engine.inverted.field.FieldPath;
 import io.lynse.engine.inverted.field.ValueIndexKey;
 import io.lynse.engine.inverted.postings.PostingsKey;
 import io.lynse.engine.inverted.sparse.SparseIndexKey;
+import io.lynse.engine.inverted.text.PathTextIndexKey;
 import io.lynse.engine.inverted.text.TextIndexKey;
 import io.lynse.model.change.KeyPath;
 import io.lynse.model.collection.CollectionId;
@@ -113,6 +114,8 @@ public final class IndexDeclarations {
                     FilterIndexes.forText(ElementPath.ofText(path), Analysis.parse(options));
             case IndexDeclaration.Bm25(var fields, var language) ->
                     Set.of(new TextIndexKey(fields, language));
+            case IndexDeclaration.RankedText(var path, var options) ->
+                    Set.of(new PathTextIndexKey(ElementPath.ofText(path), Analysis.parse(options)));
             case IndexDeclaration.Sparse(var name) -> Set.of(SparseIndexKey.of(name));
         };
     }
