@@ -42,7 +42,7 @@ public interface LogBackend {
         return true;
     }
 
-    /** Returns which Loki entries are routed by their labels. */
+    /** Returns the event times from which the routing rules for Loki entries apply. */
     default LabelRouting labelRouting() {
         return LabelRouting.ALWAYS;
     }

@@ -17,6 +17,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.request.RequestDigest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +45,11 @@ public abstract class EventCollector {
     private final LogBackend backend;
     private final ActiveLogSettings settings;
     private final int partitionCount;
-    private final GroupOffset contentIdOffset;
+    private final GroupOffset shortSlices;
+    private final GroupOffset longSlices;
     private final LabelRouting labelRouting;
     private boolean hasLabelRouted;
+    private boolean hasUsedLongSlices;
     private final IngestMeters meters;
     private final RequestMemory memory;
     private final LineParser parser;
@@ -76,11 +79,10 @@ public abstract class EventCollector {
         LogSettings current = settings.current();
         partitionCount = current.partitionCount();
         // The slices continue during an outage, because its retries must find their earlier ids.
-        contentIdOffset =
-                current.slicedFromMillis() == 0 || !backend.hasRoomToSpread()
-                        ? GroupOffset.NONE
-                        : new GroupOffset.TimeSlices(
-                                TimeUnit.MILLISECONDS.toNanos(current.slicedFromMillis()));
+        boolean sliced = current.slicedFromMillis() != 0 && backend.hasRoomToSpread();
+        long slicedFromNanos = TimeUnit.MILLISECONDS.toNanos(current.slicedFromMillis());
+        shortSlices = sliced ? new GroupOffset.TimeSlices(slicedFromNanos) : GroupOffset.NONE;
+        longSlices = sliced ? new GroupOffset.LongSlices(slicedFromNanos) : GroupOffset.NONE;
         labelRouting = backend.labelRouting();
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
         int shardCount = backend.shards().size();
@@ -132,7 +134,7 @@ public abstract class EventCollector {
      * @param timeNanos the event's time, or {@link EpochTimes#NONE} for the receive time
      */
     public void add(long timeNanos, EventOrigin origin) {
-        addToBatch(timeNanos, origin, null, BY_HOST_FIELD);
+        addToBatch(timeNanos, origin, null, BY_HOST_FIELD, shortSlices);
     }
 
     /** The place of an event, under which an {@link IngestReport} lists its outcome. */
@@ -143,7 +145,7 @@ public abstract class EventCollector {
      * id.
      */
     public EventPlace add(long timeNanos, EventOrigin origin, @Nullable EventId id) {
-        PendingBatch batch = addToBatch(timeNanos, origin, id, BY_HOST_FIELD);
+        PendingBatch batch = addToBatch(timeNanos, origin, id, BY_HOST_FIELD, shortSlices);
         return new EventPlace(batch.id, batch.events - 1);
     }
 
@@ -152,8 +154,11 @@ public abstract class EventCollector {
         return labelRouting;
     }
 
-    public int partitionOf(@Nullable TextSlice host) {
-        return HostPartition.of(host, partitionCount);
+    /** The partition that a label set selects, and whether the labels name a host. */
+    public record LabelPartition(int number, boolean hasHost) {}
+
+    public LabelPartition partitionOf(@Nullable TextSlice host) {
+        return new LabelPartition(HostPartition.of(host, partitionCount), host != null);
     }
 
     /**
@@ -163,18 +168,39 @@ public abstract class EventCollector {
      * @param partition a result of {@link #partitionOf}
      */
     public void addToPartition(
-            int partition, long timeNanos, EventOrigin origin, @Nullable EventId id) {
+            LabelPartition partition, long timeNanos, EventOrigin origin, @Nullable EventId id) {
+        // All senders without a host share a partition, so one group must not get them for long.
+        boolean usesLongSlices =
+                id != null && partition.hasHost() && labelRouting.usesLongSlices(timeNanos);
         hasLabelRouted = true;
-        addToBatch(timeNanos, origin, id, partition);
+        hasUsedLongSlices |= usesLongSlices;
+        addToBatch(
+                timeNanos,
+                origin,
+                id,
+                partition.number(),
+                usesLongSlices ? longSlices : shortSlices);
     }
 
-    /** Returns whether an attempt before the finalization could have had other parts. */
-    protected boolean isRerouted() {
-        return hasLabelRouted && !labelRouting.equals(LabelRouting.ALWAYS);
+    /**
+     * Adds the routing to the digest of a request, if an attempt before a finalization could have
+     * had other parts. With another routing, a write id would stand for other events.
+     */
+    protected long digestWithRouting(long digest) {
+        LabelRouting always = LabelRouting.ALWAYS;
+        if (hasUsedLongSlices && labelRouting.longSlicesFromNanos() != always.longSlicesFromNanos())
+            return RequestDigest.ofPart(digest, new int[] {1});
+        if (hasLabelRouted && labelRouting.fromNanos() != always.fromNanos())
+            return RequestDigest.ofPart(digest, new int[0]);
+        return digest;
     }
 
     private PendingBatch addToBatch(
-            long timeNanos, EventOrigin origin, @Nullable EventId id, int partition) {
+            long timeNanos,
+            EventOrigin origin,
+            @Nullable EventId id,
+            int partition,
+            GroupOffset slices) {
         event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
         setBuiltIn(LogEvent.HOST, origin.host(), null);
         setBuiltIn(LogEvent.SOURCE, origin.source(), DEFAULT_SOURCE);
@@ -182,7 +208,7 @@ public abstract class EventCollector {
 
         int home = partition == BY_HOST_FIELD ? HostPartition.of(event, partitionCount) : partition;
         PartBuilder parts =
-                shards.get(shardOfEvent(home, timeNanos != EpochTimes.NONE, id != null));
+                shards.get(shardOfEvent(home, timeNanos != EpochTimes.NONE, id != null, slices));
         long bytesBefore = parts.totalBytes();
         PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
         long addedBytes = parts.totalBytes() - bytesBefore;
@@ -193,10 +219,9 @@ public abstract class EventCollector {
         return batch;
     }
 
-    private int shardOfEvent(int partition, boolean ownTime, boolean hasId) {
+    private int shardOfEvent(int partition, boolean ownTime, boolean hasId, GroupOffset slices) {
         // A content id includes the time. A given id can return with another time.
-        GroupOffset rule =
-                !hasId ? offset : idKind == IdKind.CONTENT ? contentIdOffset : GroupOffset.NONE;
+        GroupOffset rule = !hasId ? offset : idKind == IdKind.CONTENT ? slices : GroupOffset.NONE;
         return Math.floorMod(partition + rule.of(event.timeNanos(), ownTime), shards.size());
     }
 

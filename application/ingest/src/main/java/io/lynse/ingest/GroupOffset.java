@@ -54,6 +54,22 @@ public sealed interface GroupOffset {
     }
 
     /**
+     * Like {@link TimeSlices}, but a push is almost never split, and the recent lines of a host are
+     * in one or two groups. Over a day, a busy host still fills all groups.
+     *
+     * @param fromNanos the start of the first slice, which stays in the group of the host
+     */
+    record LongSlices(long fromNanos) implements GroupOffset {
+        /** A slice has 2^42 ns, or 73 minutes. As in {@link TimeSlices}, this must not change. */
+        private static final int SLICE_BITS = 42;
+
+        @Override
+        public long of(long timeNanos, boolean ownTime) {
+            return timeNanos < fromNanos ? 0 : (timeNanos - fromNanos) >> SLICE_BITS;
+        }
+    }
+
+    /**
      * Places a request that continues the log of an earlier request.
      *
      * @param lastNanos the time with which the earlier request ended

@@ -48,6 +48,9 @@ import java.util.stream.Collectors;
  * @param labelRoutingFromMillis the event time, in Unix time, from which Loki entries are routed by
  *     their labels; 0 if all are. It applies from {@link FormatLevel#LOG_LAYOUT} on, and then never
  *     changes.
+ * @param longSlicesFromMillis the event time, in Unix time, from which the Loki entries of a host
+ *     use long time slices; 0 if all do. It applies from {@link FormatLevel#LONG_SLICES} on, and
+ *     then never changes.
  */
 public record ClusterImage(
         String clusterId,
@@ -64,7 +67,8 @@ public record ClusterImage(
         int formatLevel,
         @Nullable LogSettings logSettings,
         DropRecords drops,
-        long labelRoutingFromMillis) {
+        long labelRoutingFromMillis,
+        long longSlicesFromMillis) {
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
@@ -111,6 +115,7 @@ public record ClusterImage(
                 FormatLevel.VECTORS.number(),
                 null,
                 DropRecords.NONE,
+                0,
                 0);
     }
 
@@ -220,7 +225,8 @@ public record ClusterImage(
                 formatLevel,
                 logSettings,
                 drops,
-                labelRoutingFromMillis);
+                labelRoutingFromMillis,
+                longSlicesFromMillis);
     }
 
     /** Returns this first image of a cluster with another format level. */
@@ -229,10 +235,15 @@ public record ClusterImage(
     }
 
     public LabelRouting labelRouting() {
-        if (formatLevel < FormatLevel.LOG_LAYOUT.number()) return LabelRouting.NEVER;
-        return labelRoutingFromMillis == 0
-                ? LabelRouting.ALWAYS
-                : new LabelRouting(1_000_000 * labelRoutingFromMillis);
+        return new LabelRouting(
+                startNanos(FormatLevel.LOG_LAYOUT, labelRoutingFromMillis),
+                startNanos(FormatLevel.LONG_SLICES, longSlicesFromMillis));
+    }
+
+    /** Returns the first event time to which the routing rule of a format level applies. */
+    private long startNanos(FormatLevel level, long recordedMillis) {
+        if (formatLevel < level.number()) return Long.MAX_VALUE;
+        return recordedMillis == 0 ? Long.MIN_VALUE : 1_000_000 * recordedMillis;
     }
 
     /** Returns whether the absence of a generation is no longer taken for its drop. */

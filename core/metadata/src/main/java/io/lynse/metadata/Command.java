@@ -101,7 +101,8 @@ public sealed interface Command {
      * effect if the image has that level or a higher one.
      *
      * @param labelRoutingFromMillis becomes {@link ClusterImage#labelRoutingFromMillis} if the
-     *     image reaches {@link FormatLevel#LOG_LAYOUT} by this command
+     *     image reaches {@link FormatLevel#LOG_LAYOUT} by this command. If the image reaches {@link
+     *     FormatLevel#LONG_SLICES}, the long slices start one day after this time.
      */
     record RaiseFormatLevel(int level, long labelRoutingFromMillis) implements Command {
         public RaiseFormatLevel(int level) {

@@ -10,6 +10,7 @@ import io.lynse.model.version.FormatLevel;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,11 @@ import java.util.stream.Collectors;
 
 /** Applies one record to an image. It holds the parts of the next image while they change. */
 final class ImageUpdate {
+    /**
+     * Exceeds the error of a sender with the wrong time zone, whose retries must keep their group.
+     * The value must not change, because every owner must compute the same image.
+     */
+    private static final Duration LONG_SLICES_DELAY = Duration.ofDays(1);
 
     private final ClusterImage base;
     private Durability durability;
@@ -35,6 +41,7 @@ final class ImageUpdate {
     private int formatLevel;
     private DropRecords drops;
     private long labelRoutingFromMillis;
+    private long longSlicesFromMillis;
     private @Nullable LogSettings logSettings;
 
     ImageUpdate(ClusterImage base) {
@@ -50,6 +57,7 @@ final class ImageUpdate {
         formatLevel = base.formatLevel();
         drops = base.drops();
         labelRoutingFromMillis = base.labelRoutingFromMillis();
+        longSlicesFromMillis = base.longSlicesFromMillis();
         logSettings = base.logSettings();
     }
 
@@ -82,6 +90,10 @@ final class ImageUpdate {
             case MetadataRecord.FormatLevelRaised(int level, long fromMillis) -> {
                 if (formatLevel < FormatLevel.LOG_LAYOUT.number())
                     labelRoutingFromMillis = fromMillis;
+                // The replay of an earlier finalization must not start the long slices.
+                int longSlices = FormatLevel.LONG_SLICES.number();
+                if (formatLevel < longSlices && level >= longSlices)
+                    longSlicesFromMillis = fromMillis + LONG_SLICES_DELAY.toMillis();
                 formatLevel = level;
             }
             case MetadataRecord.CollectionIdsSkipped(long next) -> nextCollectionId = next;
@@ -186,7 +198,8 @@ final class ImageUpdate {
                 formatLevel,
                 logSettings,
                 drops,
-                labelRoutingFromMillis);
+                labelRoutingFromMillis,
+                longSlicesFromMillis);
     }
 
     private void put(CollectionImage collection) {

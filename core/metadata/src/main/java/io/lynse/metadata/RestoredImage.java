@@ -83,7 +83,8 @@ public final class RestoredImage {
                 source.formatLevel(),
                 source.logSettings() == null ? null : source.logSettings().restored(),
                 source.drops(),
-                source.labelRoutingFromMillis());
+                source.labelRoutingFromMillis(),
+                source.longSlicesFromMillis());
     }
 
     /** Returns the image with a switch that only the checkpoints show. */

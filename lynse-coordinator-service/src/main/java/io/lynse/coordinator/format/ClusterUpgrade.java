@@ -28,9 +28,7 @@ import java.util.stream.Stream;
 public final class ClusterUpgrade implements Upgrade {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
-    /**
-     * Every coordinator must have the start of the routing by labels before such entries arrive.
-     */
+    /** Every coordinator must have the start of a routing rule before such entries arrive. */
     private static final Duration LABEL_ROUTING_DELAY = Duration.ofMinutes(1);
 
     private final MetadataAuthority authority;

@@ -77,6 +77,8 @@ public final class StateDocument {
             document.put("version", VERSION_WITH_LEVEL);
         if (image.labelRoutingFromMillis() != 0)
             document.put("label_routing_from_millis", image.labelRoutingFromMillis());
+        if (image.longSlicesFromMillis() != 0)
+            document.put("long_slices_from_millis", image.longSlicesFromMillis());
         if (image.recordsDrops())
             document.put(
                     "dropped_ids", image.drops().ids().stream().map(CollectionId::value).toList());
@@ -277,7 +279,8 @@ public final class StateDocument {
                         document.get("dropped_ids").elements().stream()
                                 .map(id -> new CollectionId(id.integer(0L)))
                                 .toList()),
-                document.get("label_routing_from_millis").integer(0L));
+                document.get("label_routing_from_millis").integer(0L),
+                document.get("long_slices_from_millis").integer(0L));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {

@@ -18,6 +18,7 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.Resharding;
+import io.lynse.metadata.RestoredImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.attachment.VectorField;
@@ -125,11 +126,40 @@ class StateDocumentTest {
                                 FormatLevel.LOG_LAYOUT.number() + 1, 9));
 
         assertThat(IMAGE.withFormatLevel(FormatLevel.LOG_LAYOUT.number()).labelRouting())
-                .isEqualTo(LabelRouting.ALWAYS);
+                .isEqualTo(new LabelRouting(Long.MIN_VALUE, Long.MAX_VALUE));
         assertThat(older.labelRouting()).isEqualTo(LabelRouting.NEVER);
         assertThat(List.of(image, later, image.recovered()))
                 .extracting(ClusterImage::labelRouting)
-                .containsOnly(new LabelRouting(7_000_000));
+                .containsOnly(new LabelRouting(7_000_000, Long.MAX_VALUE));
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
+        assertThat(ImageWire.fromBytes(ImageWire.toBytes(image))).isEqualTo(image);
+    }
+
+    @Test
+    void theStartOfTheLongSlicesIsSetOnceAndSurvivesARestore() {
+        int level = FormatLevel.LONG_SLICES.number();
+        ClusterImage older = IMAGE.apply(new MetadataRecord.FormatLevelRaised(level - 1, 5));
+        ClusterImage image = older.apply(new MetadataRecord.FormatLevelRaised(level, 7));
+        ClusterImage later = image.apply(new MetadataRecord.FormatLevelRaised(level + 1, 9));
+        ClusterImage fresh = IMAGE.withFormatLevel(level);
+        long dayLater = 86_400_007_000_000L;
+
+        assertThat(fresh.labelRouting()).isEqualTo(LabelRouting.ALWAYS);
+        assertThat(compact(older).has("long_slices_from_millis")).isFalse();
+        assertThat(List.of(older, RestoredImage.of("copy", fresh, older, Map.of())))
+                .extracting(ClusterImage::labelRouting)
+                .containsOnly(new LabelRouting(5_000_000, Long.MAX_VALUE));
+        assertThat(
+                        List.of(
+                                image,
+                                later,
+                                image.recovered(),
+                                RestoredImage.of("copy", fresh, image, Map.of())))
+                .extracting(ClusterImage::labelRouting)
+                .containsOnly(new LabelRouting(5_000_000, dayLater));
+        assertThat(IMAGE.apply(new MetadataRecord.FormatLevelRaised(level, 7)).labelRouting())
+                .as("one finalization starts both rules")
+                .isEqualTo(new LabelRouting(7_000_000, dayLater));
         assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
         assertThat(ImageWire.fromBytes(ImageWire.toBytes(image))).isEqualTo(image);
     }

@@ -208,7 +208,7 @@ public final class StandaloneRestore implements AutoCloseable {
     private static FormatLevel provenLevel(@Nullable StoredManifest manifest) {
         if (manifest == null) return FormatLevel.VECTORS;
         // This is the last level of the release that added the compression.
-        if (manifest.compressed()) return FormatLevel.TENANTS;
+        if (manifest.compressed()) return FormatLevel.LONG_SLICES;
         return manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS;
     }
 

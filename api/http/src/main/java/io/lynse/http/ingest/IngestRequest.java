@@ -28,7 +28,6 @@ import io.lynse.ingest.StreamBuckets;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.IdempotencyKey;
-import io.lynse.model.request.RequestDigest;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -205,7 +204,7 @@ public final class IngestRequest extends EventCollector {
                                         parts,
                                         settings.arrivalMillis(),
                                         key,
-                                        digest(),
+                                        digestWithRouting(body.finishDigest()),
                                         false,
                                         isRotatable()),
                                 this::store)
@@ -218,12 +217,6 @@ public final class IngestRequest extends EventCollector {
         if (lines != null) passOffsets(lines, parts, report.rotation());
         response.setIntHeader(WITHOUT_TIMESTAMP_HEADER, withoutTimestamp());
         return report;
-    }
-
-    /** With another routing, a write id would stand for other events. */
-    private long digest() {
-        long digest = body.finishDigest();
-        return isRerouted() ? RequestDigest.ofPart(digest, new int[0]) : digest;
     }
 
     private boolean isRotatable() {

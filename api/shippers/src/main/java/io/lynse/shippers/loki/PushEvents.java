@@ -10,6 +10,7 @@ import io.lynse.events.model.LogEvent;
 import io.lynse.events.model.PushedLabels;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.limit.ParsePacer;
+import io.lynse.ingest.EventCollector.LabelPartition;
 import io.lynse.ingest.EventOrigin;
 import io.lynse.ingest.IngestLimits;
 import io.lynse.ingest.InvalidIndexException;
@@ -57,7 +58,7 @@ final class PushEvents {
     private List<PushedField> labelFields = List.of();
     private EventOrigin origin;
     private @Nullable TextSlice fallbackHost;
-    private int labelPartition;
+    private LabelPartition labelPartition;
     private @Nullable String labelFailure;
 
     /** Decodes one part of the request. */
@@ -70,6 +71,7 @@ final class PushEvents {
         this.defaults = defaults;
         this.hasTenant = hasTenant;
         origin = defaults;
+        labelPartition = request.partitionOf(null);
         request.setIdKind(IdKind.CONTENT);
         request.memory().countHeap((long) HEAP_PER_ENCODED_BYTE * SMALL_ENTRY_BYTES_MAX);
     }

@@ -143,7 +143,7 @@ class LokiPushIT {
     @Test
     void aFinalizationMovesOnlyEntriesWithLaterTimestamps() {
         long start = 1_700_000_000_000_000_000L;
-        var finalized = new LabelRouting(start);
+        var finalized = new LabelRouting(start, start);
 
         assertThat(pushThreeHosts(LabelRouting.NEVER, Long.MAX_VALUE)).hasSize(3);
         assertThat(pushThreeHosts(finalized, 0)).hasSize(3);

@@ -85,7 +85,8 @@ public final class ImageWire {
                         .setNextCollectionId(image.nextCollectionId())
                         .setLease(lease(image.lease()))
                         .setFormatLevel(image.formatLevel())
-                        .setLabelRoutingFromMillis(image.labelRoutingFromMillis());
+                        .setLabelRoutingFromMillis(image.labelRoutingFromMillis())
+                        .setLongSlicesFromMillis(image.longSlicesFromMillis());
         if (image.formatLevel() >= FormatLevel.ATTACHMENTS.number())
             out.addCollections(FORMAT_MARKER);
         image.collections()
@@ -161,7 +162,8 @@ public final class ImageWire {
                         : null,
                 new DropRecords(
                         message.getDroppedIdsList().stream().map(CollectionId::new).toList()),
-                message.getLabelRoutingFromMillis());
+                message.getLabelRoutingFromMillis(),
+                message.getLongSlicesFromMillis());
     }
 
     static MetadataCollection collection(CollectionImage collection) {

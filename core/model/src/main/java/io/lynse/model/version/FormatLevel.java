@@ -46,10 +46,11 @@ public enum FormatLevel {
     LOG_LAYOUT(14, "0.6.0", "log segments clustered by label set, and incremental stream commits"),
     MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections"),
     BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks"),
-    TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams");
+    TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams"),
+    LONG_SLICES(18, "0.7.0", "long time slices for the Loki entries of a host");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = TENANTS;
+    public static final FormatLevel CURRENT = LONG_SLICES;
 
     private final int number;
     private final String release;

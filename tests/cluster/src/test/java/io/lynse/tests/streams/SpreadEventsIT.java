@@ -50,6 +50,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -193,6 +194,26 @@ class SpreadEventsIT {
         assertThat(inQueryOrder(via(leader, "labels"))).isEqualTo(batch(0));
     }
 
+    @Test
+    @Order(3)
+    void thePushesOfAHostStayInOneGroupForMinutes() throws IOException {
+        startSlices();
+        LogSettings settings = Objects.requireNonNull(authority(leader).image().logSettings());
+        // This is 34 minutes into a long slice, and over a day after the finalization.
+        Instant time = Instant.ofEpochMilli(settings.slicedFromMillis()).plus(Duration.ofHours(25));
+        List<Long> start = eventsByGroup();
+        for (Server coordinator : List.of(leader, standby)) {
+            for (int batch = 0; batch < BATCHES; batch++)
+                SpreadProtocol.LOKI.store(
+                        via(coordinator, "pod"),
+                        batch(batch),
+                        time.plusSeconds(30L * batch),
+                        HOST,
+                        null);
+        }
+        assertThat(growthSince(start)).containsExactlyInAnyOrder(0L, 0L, (long) EVENTS);
+    }
+
     @ParameterizedTest
     @EnumSource
     @Order(3)
@@ -330,7 +351,7 @@ class SpreadEventsIT {
             SpreadProtocol.LOKI.store(
                     via(standby, "pushes"),
                     batch(batch).subList(batch, 20),
-                    timeOfBatch(batch),
+                    hourOfBatch(batch),
                     HOST,
                     null);
         for (String stream : List.of("keys", "pushes"))
@@ -349,6 +370,11 @@ class SpreadEventsIT {
         return LATER.plusSeconds(4L * batch);
     }
 
+    /** The Loki entries of a host need hours to reach all groups. */
+    private static Instant hourOfBatch(int batch) {
+        return LATER.plus(Duration.ofHours(batch));
+    }
+
     /** Runs of equal times span the ends of the batches. */
     private static Instant timeOfLine(long n) {
         return LATER.plusSeconds(4 * (n / 70));
@@ -361,7 +387,9 @@ class SpreadEventsIT {
             protocol.store(
                     events,
                     batch(batch),
-                    timeOfBatch(batch),
+                    protocol == SpreadProtocol.LOKI && host != null
+                            ? hourOfBatch(batch)
+                            : timeOfBatch(batch),
                     host,
                     keyed ? events.stream() + "-" + batch : null);
     }
