@@ -7,12 +7,13 @@ ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
 multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip,
-many-collections.zip, block-summaries.zip or many-streams.zip. The default is all of them.
+many-collections.zip, block-summaries.zip, many-streams.zip or long-slices.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
 It needs Linux and the Python standard library. resharding.zip also needs the debugger jdb of JDK 25 on the PATH.
 finalized-cluster.zip needs the output of ".ci/previous-release 0.5.0" in the variable PREVIOUS_RELEASE.
+long-slices.zip needs a build with a format level from 14 to 17 in that variable, such as release 0.6.0.
 """
 
 import hashlib
@@ -1793,6 +1794,55 @@ def make_many_streams(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"events": 2, "push": push, "exchanges": exchanges})
 
 
+def make_long_slices(servers: Servers, archive: Path) -> None:
+    """One upgraded equal node, with Loki entries on both sides of the start of the long slices."""
+    port = EQUAL_NODE_PORTS["node-1"]
+    release = servers.release
+    cache = servers.folder / "node-1/cluster_state.cache.json"
+    pushes: list[Json] = []
+
+    def start(installation: Path) -> None:
+        servers.release = installation
+        servers.launch(port, "server", "--config", "node-1.yaml", "--retention", "36500d")
+        servers.await_ready()
+        wait_until("the node leads", lambda: call(port, "/create_database", {"database_name": DATABASE}))
+
+    def await_recorded(key: str) -> int:
+        wait_until(f"the cache has {key}", lambda: key in cache.read_text())
+        document = json.loads(cache.read_text())
+        return int((document | document["log_settings"])[key])
+
+    def push(times_millis: range) -> None:
+        values = [[f"{millis}000000", f"line at {millis}"] for millis in times_millis]
+        pushes.append({"streams": [{"stream": {"index": "app", **labels}, "values": values}
+                                   for labels in ({"node": "a"}, {"pod": "b"}, {"job": "without-host"})]})
+        send(port, "/loki/api/v1/push", pushes[-1])
+
+    write_single_node_cluster(servers.folder, groups=3)
+    start(Path(os.environ["PREVIOUS_RELEASE"]))
+    push(range(1_700_000_000_000, 1_700_000_020_000, 4_000))
+    sliced_from = await_recorded("sliced_from_millis")
+    push(range(sliced_from - 6_000, sliced_from + 15_000, 3_000))
+    push(range(sliced_from + 3_600_000, sliced_from + 15 * 3_600_000, 3_600_000))  # Senders with a wrong time zone.
+    servers.stop()
+    start(release)
+    wait_until("the upgrade is finalized", lambda: call(port, "/cluster/finalize-upgrade", {}))
+    long_from = await_recorded("long_slices_from_millis")
+    push(range(long_from - 15_000, long_from + 15_000, 3_000))
+    servers.stop()
+    start(release)
+    push(range(long_from + 1, long_from + 86_400_000, 1_800_000))
+    query = urllib.parse.urlencode({"q": "from app | stats count", "from": "2020-01-01T00:00:00Z",
+                                    "to": "2200-01-01T00:00:00Z"})
+    path = f"/api/v1/query?{query}"
+    rows = json.loads(send(port, path))["data"]["rows"]
+    entries = sum(len(stream["values"]) for each in pushes for stream in each["streams"])
+    require(rows == [[entries]], f"the node has {rows} events instead of {entries}")
+    servers.kill()
+    write_archive(servers.folder, archive, {"host": HOST, "port": port, "pushes": pushes,
+                                            "exchanges": [{"path": path, "response": {"rows": rows}}]})
+
+
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
               "streams.zip": make_streams, "object-store.zip": make_object_store,
@@ -1805,7 +1855,8 @@ def main() -> None:
               "multivectors-node.zip": make_multivectors_node, "multivectors-cluster.zip": make_multivectors_cluster,
               "removals.zip": make_removals, "erasures.zip": make_erasures,
               "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections,
-              "block-summaries.zip": make_block_summaries, "many-streams.zip": make_many_streams}
+              "block-summaries.zip": make_block_summaries, "many-streams.zip": make_many_streams,
+              "long-slices.zip": make_long_slices}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -106,6 +106,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have more than 1,000 streams, and an ingest rate. */
     static final List<String> MANY_STREAM_VERSIONS = List.of("v21");
 
+    /** The format versions that have a cluster with the start of the long time slices. */
+    static final List<String> LONG_SLICE_VERSIONS = List.of("v22");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
