@@ -391,7 +391,7 @@ public final class MemberDriver implements AutoCloseable {
             CompletableFuture<RequestResult> result) {
         long deadlineNanos = nanos.getAsLong() + timeoutNanos;
         current.loop()
-                .execute(
+                .executeNonBlocking(
                         () ->
                                 current.member()
                                         .read(
