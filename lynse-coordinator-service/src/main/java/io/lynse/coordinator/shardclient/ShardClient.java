@@ -32,6 +32,7 @@ import io.lynse.coordinator.shardclient.data.ValueClient;
 import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.coordinator.shardclient.transport.ChunkedDownload;
 import io.lynse.coordinator.shardclient.transport.ChunkedUpload;
+import io.lynse.coordinator.shardclient.transport.LocalChannels;
 import io.lynse.coordinator.shardclient.transport.NodeCalls;
 import io.lynse.coordinator.shardclient.transport.NodeTransports;
 import io.lynse.coordinator.shardclient.transport.TlsFailure;
@@ -150,11 +151,16 @@ public final class ShardClient {
 
     private final NodeAddress address;
     private final NodeTransports transports;
+    private final @Nullable LocalChannels local;
     private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
     private final NodeCalls calls;
     private final DeclarationSender declarations;
 
-    ShardClient(NodeAddress address, NodeTransports transports) {
+    /**
+     * @param local set if the node runs in this process
+     */
+    ShardClient(NodeAddress address, NodeTransports transports, @Nullable LocalChannels local) {
+        this.local = local;
         this.address = address;
         this.transports = transports;
         this.calls = new NodeCalls(address, transports);
@@ -399,6 +405,10 @@ public final class ShardClient {
      */
     public Optional<byte[]> queryEvents(
             ReadFence fence, byte[] query, LongConsumer reserve, Deadline deadline) {
+        String member = address.member();
+        if (local != null && member != null)
+            return Optional.of(
+                    local.eventQueries().run(member, fence.toMessage(), query, reserve, deadline));
         var request =
                 QueryEventsRequest.newBuilder()
                         .setFence(fence.toMessage())

@@ -66,10 +66,14 @@ public final class ShardClients implements AutoCloseable {
 
     private final Function<NodeAddress, ManagedChannel> channelFactory;
     private final HttpChannel.Resources http;
+    private final @Nullable LocalChannels local;
     private volatile Consumer<String> connectionLostListener = _ -> {};
 
     private ShardClients(
-            Function<NodeAddress, ManagedChannel> channelFactory, HttpChannel.Resources http) {
+            Function<NodeAddress, ManagedChannel> channelFactory,
+            HttpChannel.Resources http,
+            @Nullable LocalChannels local) {
+        this.local = local;
         this.channelFactory = channelFactory;
         this.http = http;
     }
@@ -102,7 +106,8 @@ public final class ShardClients implements AutoCloseable {
                             ? builder.build()
                             : tls.reconnectOnRenewal(MisdirectedCalls.buildReconnecting(builder));
                 },
-                HttpChannel.Resources.create(apiKey, tls));
+                HttpChannel.Resources.create(apiKey, tls),
+                local);
     }
 
     private static NettyChannelBuilder networkChannel(NodeAddress node, Tls tls) {
@@ -121,7 +126,7 @@ public final class ShardClients implements AutoCloseable {
 
     /** Creates clients on custom channels, for tests. */
     public static ShardClients overChannels(Function<NodeAddress, ManagedChannel> channels) {
-        return new ShardClients(channels, HttpChannel.Resources.create(null, Tls.NONE));
+        return new ShardClients(channels, HttpChannel.Resources.create(null, Tls.NONE), null);
     }
 
     /**
@@ -163,7 +168,8 @@ public final class ShardClients implements AutoCloseable {
                         member == null
                                 ? NodeTransports.toShardNode(
                                         channel, new HttpChannel(address, http))
-                                : NodeTransports.toHosted(channel, member));
+                                : NodeTransports.toHosted(channel, member),
+                        local != null && local.host().equals(address.process()) ? local : null);
         clients.put(uri, client);
         return client;
     }

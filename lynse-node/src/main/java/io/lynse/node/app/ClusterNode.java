@@ -151,7 +151,9 @@ class ClusterNode {
     @Bean
     LocalChannels localChannels(ReplicaHost host, HostBootstrap.Result bootstrap) {
         return new LocalChannels(
-                NodeAddress.parse(bootstrap.self().uri()), host.server()::localChannel);
+                NodeAddress.parse(bootstrap.self().uri()),
+                host.server()::localChannel,
+                host.server()::queryEvents);
     }
 
     @Bean

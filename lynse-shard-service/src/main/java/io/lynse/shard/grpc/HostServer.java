@@ -13,6 +13,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.model.request.Deadline;
 import io.lynse.shard.grpc.control.HostDescription;
 import io.lynse.shard.grpc.control.HostService;
 import io.lynse.shard.grpc.control.OwnerService;
@@ -22,6 +23,7 @@ import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
 import io.lynse.wire.v1.HostGrpc;
+import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ReplicationGrpc;
 import io.lynse.wire.v1.ShardGrpc;
 
@@ -37,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -68,6 +71,7 @@ public final class HostServer implements AutoCloseable {
 
     private final HealthStatusManager health = new HealthStatusManager();
     private final OwnerService owners;
+    private final MemberRouter router;
     private final Server server;
     private final String localName = InProcessServerBuilder.generateName();
     private final Server local;
@@ -92,7 +96,7 @@ public final class HostServer implements AutoCloseable {
                         credentials.machine(),
                         () -> clusterId.get().orElse(null),
                         credentials.channels());
-        var router = new MemberRouter(members);
+        router = new MemberRouter(members);
         var host =
                 new HostService(
                         description, clusterId, cache, credentials.channels(), router, owners);
@@ -149,6 +153,22 @@ public final class HostServer implements AutoCloseable {
      */
     public ManagedChannelBuilder<?> localChannel() {
         return InProcessChannelBuilder.forName(localName);
+    }
+
+    /**
+     * Runs one step of a log query on a member, for the coordinator of this process. Blocks until
+     * the member responds, the deadline passes, or the current gRPC context is cancelled.
+     *
+     * @param reserve receives the size of the response, and may block or throw
+     * @return the response, which the caller must not modify
+     */
+    public byte[] queryEvents(
+            String member,
+            ReadFence fence,
+            byte[] request,
+            LongConsumer reserve,
+            Deadline deadline) {
+        return router.require(member).queryEvents(fence, request, reserve, deadline);
     }
 
     /** Returns the bound port. */

@@ -6,13 +6,16 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.lynse.engine.Engine;
+import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.memory.RequestMemorySource;
 import io.lynse.model.cluster.CredentialStatus;
 import io.lynse.model.request.Deadline;
+import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.shard.grpc.replication.CheckpointFilesService;
 import io.lynse.shard.grpc.replication.ReplicationService;
 import io.lynse.shard.grpc.transport.Deadlines;
+import io.lynse.shard.grpc.transport.Fences;
 import io.lynse.shard.grpc.transport.StaleEpochCounter;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.replica.MemberDriver;
@@ -23,15 +26,19 @@ import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
+import io.lynse.wire.v1.ReadFence;
+import io.lynse.wire.v1.ShardGrpc;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,6 +51,8 @@ public final class MemberEndpoint implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-reply-", 0).factory());
     private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
     private final ShardService shard;
+    private final ReplicaStreams streams;
+    private final MemberDriver member;
     private final OpenCalls requests;
     private final OpenCalls replicationStreams;
     private final CheckpointLeases checkpointLeases;
@@ -66,6 +75,8 @@ public final class MemberEndpoint implements AutoCloseable {
             CatchUpSettings catchUp,
             RateLimiter transferRate,
             String version) {
+        this.streams = streams;
+        this.member = member;
         requests = new OpenCalls(name);
         replicationStreams = new OpenCalls(name);
         checkpointLeases =
@@ -108,6 +119,26 @@ public final class MemberEndpoint implements AutoCloseable {
         var handler =
                 (ServerCallHandler<Q, R>) Objects.requireNonNull(handlers.get(method), method);
         return handler.startCall(call, headers);
+    }
+
+    /** Runs {@link ShardService#queryEvents} as a {@link LocalCall}. */
+    byte[] queryEvents(ReadFence fence, byte[] request, LongConsumer reserve, Deadline deadline) {
+        Executor executor = ShardQueryExecutor.executorFor(request);
+        RequestMemory memory = streams.newResponseMemory();
+        try {
+            return new LocalCall<byte[]>(requests, deadline, memory::close)
+                    .run(
+                            executor,
+                            own -> {
+                                member.read(Fences.fence(fence), Fences.consistency(fence), own);
+                                return streams.execute(request, memory, own);
+                            },
+                            response -> reserve.accept(response.length));
+        } catch (LynseException failed) {
+            staleEpochCounter.record(
+                    ShardGrpc.getQueryEventsMethod().getFullMethodName(), failed.error());
+            throw failed;
+        }
     }
 
     /** Returns a hash of the member's state, or 0 if the member is stopping. Never blocks. */

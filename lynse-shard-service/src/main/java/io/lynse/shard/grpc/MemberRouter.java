@@ -58,7 +58,7 @@ public record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
         return reject(call, absent(member));
     }
 
-    private static LynseError absent(String member) {
+    static LynseError absent(String member) {
         return new LynseError.Unavailable(
                 "member "
                         + member
@@ -82,6 +82,11 @@ public record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
         return members.apply(probe.getMember())
                 .flatMap(endpoint -> endpoint.startProbe(probe.getRequest(), deadline))
                 .orElseThrow(() -> new LynseException(absent(probe.getMember())));
+    }
+
+    /** Returns the endpoint of a member. Throws Unavailable if the member is not running. */
+    MemberEndpoint require(String member) {
+        return members.apply(member).orElseThrow(() -> new LynseException(absent(member)));
     }
 
     private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, LynseError error) {

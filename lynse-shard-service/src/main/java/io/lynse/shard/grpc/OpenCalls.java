@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.lynse.error.LynseException;
 import io.lynse.model.request.Deadline;
 
 import java.util.HashSet;
@@ -20,8 +21,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class OpenCalls implements ServerInterceptor {
 
+    /** An open call, which another thread may end. */
+    interface Abortable {
+        void abort(String reason);
+    }
+
     private final String member;
-    private final Set<AbortableCall<?, ?>> open = new HashSet<>();
+    private final Set<Abortable> open = new HashSet<>();
     private boolean rejecting;
 
     OpenCalls(String member) {
@@ -41,11 +47,20 @@ final class OpenCalls implements ServerInterceptor {
         }
     }
 
-    private synchronized boolean admit(AbortableCall<?, ?> call) {
+    /**
+     * Tracks a call that bypasses gRPC, until it is {@linkplain #remove removed}.
+     *
+     * @throws LynseException Unavailable if the member is stopping
+     */
+    void requireAdmitted(Abortable call) {
+        if (!admit(call)) throw new LynseException(MemberRouter.absent(member));
+    }
+
+    private synchronized boolean admit(Abortable call) {
         return !rejecting && open.add(call);
     }
 
-    private synchronized void remove(AbortableCall<?, ?> call) {
+    synchronized void remove(Abortable call) {
         open.remove(call);
         if (open.isEmpty()) notifyAll();
     }
@@ -63,12 +78,11 @@ final class OpenCalls implements ServerInterceptor {
      * connection: a write may have been appended.
      */
     void abortAll() {
-        List<AbortableCall<?, ?>> calls;
+        List<Abortable> calls;
         synchronized (this) {
             calls = List.copyOf(open);
         }
-        Status status = Status.UNAVAILABLE.withDescription("member " + member + " has stopped");
-        calls.forEach(call -> call.abort(status));
+        calls.forEach(call -> call.abort("member " + member + " has stopped"));
     }
 
     /** Returns whether all calls ended before the deadline. */
@@ -81,7 +95,8 @@ final class OpenCalls implements ServerInterceptor {
     }
 
     /** A call that another thread may close. Whatever the handler sends afterwards is dropped. */
-    private static final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private static final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R>
+            implements Abortable {
 
         private boolean closed;
         private volatile boolean aborted;
@@ -90,10 +105,11 @@ final class OpenCalls implements ServerInterceptor {
             super(call);
         }
 
-        synchronized void abort(Status status) {
+        @Override
+        public synchronized void abort(String reason) {
             if (closed) return;
             aborted = true;
-            close(status, new Metadata());
+            close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
         }
 
         @Override

@@ -36,6 +36,9 @@ public final class QueryThreads {
     /** The other threads remain for the first thread of a query. */
     private static final int THREADS_FOR_FORKS_MAX = THREADS_MAX / 2;
 
+    /** A task of {@link #execute} can wait for another node, and must not use up the forks. */
+    private static final int THREADS_FOR_TASKS_MAX = THREADS_MAX / 8;
+
     /** Rows pass through the stages of all nested pipelines by recursion. */
     private static final long STACK_BYTES = 8 << 20;
 
@@ -76,9 +79,21 @@ public final class QueryThreads {
         QueryWork outer = QueryWork.current();
         if (outer != null) return new QueryWork(budget, outer.ticket()).run(part);
         CoreTicket ticket = SCHEDULER.newQuery(budget.deadline().control());
+        if (Thread.currentThread() instanceof Worker) return runAndRelease(budget, ticket, part);
         CompletableFuture<T> result = start(budget, ticket, part);
         if (result == null) throw exhausted();
         return await(result, budget);
+    }
+
+    /**
+     * Starts a task on a query thread, so that its {@linkplain #call parts} need no other thread.
+     * The task holds no core outside those parts. If threads are scarce, it gets a virtual thread.
+     *
+     * @param task must report its own failure
+     */
+    public static void execute(Runnable task) {
+        if (BUSY_THREADS.get() >= THREADS_FOR_TASKS_MAX || !tryExecute(task))
+            Thread.startVirtualThread(task);
     }
 
     /** Is like {@link #call}, for a part without a result. */
@@ -137,28 +152,41 @@ public final class QueryThreads {
     private static <T> @Nullable CompletableFuture<T> start(
             QueryBudget budget, CoreTicket ticket, Supplier<T> part) {
         var result = new CompletableFuture<T>();
+        Runnable task =
+                () -> {
+                    try {
+                        result.complete(runAndRelease(budget, ticket, part));
+                    } catch (RuntimeException | Error failure) {
+                        result.completeExceptionally(failure);
+                    }
+                };
+        if (tryExecute(task)) return result;
+        SCHEDULER.release(ticket);
+        return null;
+    }
+
+    /** Returns false if all threads are busy. */
+    private static boolean tryExecute(Runnable task) {
         try {
             POOL.execute(
                     () -> {
+                        BUSY_THREADS.incrementAndGet();
                         try {
-                            result.complete(runAndRelease(budget, ticket, part));
-                        } catch (RuntimeException | Error failure) {
-                            result.completeExceptionally(failure);
+                            task.run();
+                        } finally {
+                            BUSY_THREADS.decrementAndGet();
                         }
                     });
-            return result;
+            return true;
         } catch (RejectedExecutionException full) {
-            SCHEDULER.release(ticket);
-            return null;
+            return false;
         }
     }
 
     private static <T> T runAndRelease(QueryBudget budget, CoreTicket ticket, Supplier<T> part) {
-        BUSY_THREADS.incrementAndGet();
         try {
             return new QueryWork(budget, ticket).run(part);
         } finally {
-            BUSY_THREADS.decrementAndGet();
             SCHEDULER.release(ticket);
         }
     }

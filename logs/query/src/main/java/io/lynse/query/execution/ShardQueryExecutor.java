@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -31,7 +32,8 @@ import java.util.function.Function;
 /**
  * Runs the shard side of log queries. One instance serves all replicas of a process. Thread-safe.
  *
- * <p>A request is planned and run on the {@link QueryThreads}, while the calling thread waits.
+ * <p>A request is planned and run on the {@link QueryThreads}, while the calling thread waits. A
+ * caller that is a query thread runs the request itself.
  */
 public final class ShardQueryExecutor implements AutoCloseable {
     /** The events that one live request covers, so that a backlog is read in bounded steps. */
@@ -129,6 +131,17 @@ public final class ShardQueryExecutor implements AutoCloseable {
         } catch (QueryException failure) {
             return ShardResponse.failure(failure);
         }
+    }
+
+    /**
+     * Returns the executor for a task that answers the request. A task that starts on a query
+     * thread needs no second thread. A poll of a live tail waits for seconds, so it gets a virtual
+     * thread.
+     */
+    public static Executor executorFor(byte[] request) {
+        return ShardRequest.isLive(ScopedRequest.decode(request).request())
+                ? Thread::startVirtualThread
+                : QueryThreads::execute;
     }
 
     /** Returns a part of the query memory, for one response that is sent over the network. */

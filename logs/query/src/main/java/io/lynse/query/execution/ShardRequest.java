@@ -314,6 +314,13 @@ sealed interface ShardRequest {
         return out.take();
     }
 
+    /** Returns whether an encoded request is {@link Live}. Reads only its version and its kind. */
+    static boolean isLive(byte[] bytes) {
+        var in = new ValueInput(bytes);
+        in.readLong();
+        return in.readByte() == 3;
+    }
+
     /** Throws Unavailable for a newer protocol version, and InvalidArgument for malformed bytes. */
     static ShardRequest decode(byte[] bytes) {
         return read(new ValueInput(bytes));

@@ -2,7 +2,10 @@ package io.lynse.coordinator.shardclient.transport;
 
 import io.grpc.ManagedChannelBuilder;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.model.request.Deadline;
+import io.lynse.wire.v1.ReadFence;
 
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -10,5 +13,26 @@ import java.util.function.Supplier;
  *
  * @param host the address by which the cluster knows that host
  * @param builder returns a builder of an in-process channel
+ * @param eventQueries bypasses that channel, because a log query calls every shard group
  */
-public record LocalChannels(NodeAddress host, Supplier<ManagedChannelBuilder<?>> builder) {}
+public record LocalChannels(
+        NodeAddress host, Supplier<ManagedChannelBuilder<?>> builder, EventQueries eventQueries) {
+
+    /** The {@code QueryEvents} call of the host's members. */
+    public interface EventQueries {
+
+        /**
+         * Blocks until the member responds, the deadline passes, or the current gRPC context is
+         * cancelled.
+         *
+         * @param reserve receives the size of the response, and may block or throw
+         * @return the response, which the caller must not modify
+         */
+        byte[] run(
+                String member,
+                ReadFence fence,
+                byte[] request,
+                LongConsumer reserve,
+                Deadline deadline);
+    }
+}
