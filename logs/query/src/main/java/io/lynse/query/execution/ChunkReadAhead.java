@@ -65,6 +65,7 @@ final class ChunkReadAhead {
     }
 
     <W> void run(List<ScanTask<W>> tasks, ScanWorkers<W> workers) {
+        if (tasks.isEmpty()) return;
         if (tasks.stream().allMatch(task -> task.chunks().getFirst().remote() == null)) {
             workers.forEach(tasks, (worker, task) -> task.action().accept(worker));
             return;

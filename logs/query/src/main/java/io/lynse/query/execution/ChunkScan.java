@@ -21,6 +21,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -40,6 +41,9 @@ import java.util.function.Supplier;
 final class ChunkScan<W> {
     /** If segments overlap widely in time, further tasks run out of order. */
     private static final int WAITING_TASKS_MAX = 4096;
+
+    /** Listing this many local leaves takes less time than starting another thread for them. */
+    private static final int SERIAL_LEAVES_MAX = 4;
 
     /** A node that the scan has reached. */
     private static final class Visit {
@@ -185,6 +189,7 @@ final class ChunkScan<W> {
     }
 
     private void runShortcuts(ScanWorkers<W> workers) {
+        if (shortcuts.isEmpty()) return;
         workers.forEach(
                 List.copyOf(shortcuts),
                 (_, each) -> {
@@ -247,15 +252,13 @@ final class ChunkScan<W> {
             opened.add(new Opened<>(visit, listing, new ArrayList<>()));
             if (listing.leaf.isRemote()) remote.add(listing);
         }
-        pruning.pruneRemote(
-                remote,
-                visitor,
-                workers,
-                () ->
-                        workers.forEach(
-                                opened,
-                                (worker, each) ->
-                                        each.tasks.addAll(plan(worker, each.visit, each.listing))));
+        BiConsumer<W, Opened<W>> open =
+                (worker, each) -> each.tasks.addAll(plan(worker, each.visit, each.listing));
+        if (!remote.isEmpty())
+            pruning.pruneRemote(remote, visitor, workers, () -> workers.forEach(opened, open));
+        else if (opened.size() <= SERIAL_LEAVES_MAX && !visitor.readsLabelTables())
+            workers.forEachSerially(opened, open);
+        else workers.forEach(opened, open);
         long events = 0;
         long pruned = 0;
         for (LeafPruning.Listing each : remote) {

@@ -70,6 +70,7 @@ final class PageRows {
      * Returns the first selected rows that fit into the page, and at least one if any is selected.
      */
     List<byte[]> read(ScanThreads threads) {
+        if (selected.isEmpty()) return List.of();
         var tasks = new ArrayList<ScanTask<PageRows>>();
         for (List<Integer> indexes : unread) {
             EventChunk chunk = selected.get(indexes.getFirst()).source().chunk();

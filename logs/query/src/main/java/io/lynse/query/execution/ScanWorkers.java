@@ -37,6 +37,11 @@ final class ScanWorkers<W> {
                 });
     }
 
+    /** Is like {@link #forEach}, but starts no other thread. */
+    <T> void forEachSerially(List<T> items, BiConsumer<W, T> action) {
+        for (T item : items) forEach(List.of(item), action);
+    }
+
     /** Starts the reads of all items, and then processes their results in parallel. */
     <T> void forEachStarted(List<T> items, Function<T, Pending<?>> start) {
         var started = new ArrayList<Pending<?>>();

@@ -109,10 +109,12 @@ public final class QueryPlanner {
     }
 
     private static List<RowStage> rowWisePrefix(List<Stage> stages) {
-        return stages.stream()
-                .takeWhile(RowStage.class::isInstance)
-                .map(RowStage.class::cast)
-                .toList();
+        var prefix = new ArrayList<RowStage>();
+        for (Stage stage : stages) {
+            if (!(stage instanceof RowStage rowStage)) break;
+            prefix.add(rowStage);
+        }
+        return prefix;
     }
 
     /** Returns the fields that the stages read, or null if other fields can reach the result. */

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,16 +49,18 @@ public final class EventSelection {
             }
         }
         transformsDropRows = drops;
-        requiredValue =
-                filters.stream()
-                        .flatMap(filter -> filter.requiredValues().stream())
-                        .max(Comparator.comparingInt(value -> value.text().length))
-                        .orElse(null);
-        requiredText =
-                filters.stream()
-                        .flatMap(filter -> filter.requiredTexts().stream())
-                        .max(Comparator.comparingInt(text -> text.text().length))
-                        .orElse(null);
+        RequiredValue longestValue = null;
+        RequiredText longestText = null;
+        for (ChunkFilter filter : filters) {
+            for (RequiredValue value : filter.requiredValues())
+                if (longestValue == null || value.text().length > longestValue.text().length)
+                    longestValue = value;
+            for (RequiredText text : filter.requiredTexts())
+                if (longestText == null || text.text().length > longestText.text().length)
+                    longestText = text;
+        }
+        requiredValue = longestValue;
+        requiredText = longestText;
     }
 
     /** Returns true only if {@link #filter} would clear every row of the chunk. */
@@ -109,7 +110,9 @@ public final class EventSelection {
     }
 
     public LabelPruning newLabelPruning() {
-        return new LabelPruning(filters.stream().filter(ChunkFilter::readsOnlyLabels).toList());
+        var matchers = new ArrayList<ChunkFilter>();
+        for (ChunkFilter filter : filters) if (filter.readsOnlyLabels()) matchers.add(filter);
+        return new LabelPruning(matchers);
     }
 
     /** Returns the fields that the commands read, or null if they can read any. */

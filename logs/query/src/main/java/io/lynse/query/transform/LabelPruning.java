@@ -7,6 +7,9 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.LabelRows;
 import io.lynse.query.source.Pending;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -41,18 +44,18 @@ public final class LabelPruning {
     /** Returns the chunks of one segment that the selector can match. */
     public List<EventChunk> retain(String stream, List<EventChunk> chunks) {
         if (matchers.isEmpty()) return chunks;
-        EventChunk table =
-                chunks.stream()
-                        .filter(chunk -> chunk.segmentKey() != null)
-                        .findFirst()
-                        .map(EventChunk::labelTable)
-                        .map(LabelRows::sets)
-                        .orElse(null);
+        LabelRows table = labelTableOf(chunks);
         if (table == null) return chunks;
-        long[] skipped = excludedChunks(stream, table);
-        return chunks.stream()
-                .filter(chunk -> Arrays.binarySearch(skipped, chunk.firstSequence()) < 0)
-                .toList();
+        long[] skipped = excludedChunks(stream, table.sets());
+        var kept = new ArrayList<EventChunk>();
+        for (EventChunk chunk : chunks)
+            if (Arrays.binarySearch(skipped, chunk.firstSequence()) < 0) kept.add(chunk);
+        return kept;
+    }
+
+    private static @Nullable LabelRows labelTableOf(List<EventChunk> chunks) {
+        for (EventChunk chunk : chunks) if (chunk.segmentKey() != null) return chunk.labelTable();
+        return null;
     }
 
     private long[] excludedChunks(String stream, EventChunk table) {
@@ -69,7 +72,9 @@ public final class LabelPruning {
                 int match = matches.nextSetBit(from);
                 if (match < 0 || match >= to) chunks.add(chunkOfRow[from]);
             }
-            return chunks.build().sorted().toArray();
+            long[] excluded = chunks.build().toArray();
+            Arrays.sort(excluded);
+            return excluded;
         }
     }
 

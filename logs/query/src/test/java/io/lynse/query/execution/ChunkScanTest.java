@@ -16,13 +16,16 @@ import io.lynse.query.source.RemoteChunks;
 import io.lynse.query.source.StreamFilter;
 import io.lynse.query.source.StreamSummary;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -222,5 +225,56 @@ class ChunkScanTest {
         assertThat(listedSegments).isLessThanOrEqualTo(listedMax);
         assertThat(openReadsMax).isLessThanOrEqualTo(128);
         assertThat(openReads).isZero();
+    }
+
+    @Test
+    void aFewLocalSegmentsAreListedWithoutAnotherThread() {
+        var workers = new AtomicInteger();
+        var listed = new AtomicInteger();
+        var visitor =
+                new ScanVisitor<Object>() {
+                    @Override
+                    public Object newWorker() {
+                        return workers.incrementAndGet();
+                    }
+
+                    @Override
+                    public void onPruned(
+                            String stream, ChunkTree node, ToLongFunction<EventRange> events) {}
+
+                    @Override
+                    public List<ScanTask<Object>> plan(
+                            Object worker,
+                            String stream,
+                            ChunkTree.Leaf leaf,
+                            List<EventChunk> chunks) {
+                        listed.incrementAndGet();
+                        return List.of();
+                    }
+                };
+        var leaves = new ArrayList<ChunkTree>();
+        for (int number = 1; number <= 4; number++) {
+            var extent = new Extent(1, number, number, number, number);
+            leaves.add(
+                    new ChunkTree.Leaf(extent, OptionalLong.empty(), false, false, () -> List::of));
+        }
+        var scan =
+                new ChunkScan<>(
+                        new View(Long.MAX_VALUE, 1, leaves),
+                        StreamFilter.ALL,
+                        EventRange.ALL,
+                        QueryPlanner.plan("word").selection(),
+                        visitor);
+
+        try (var threads = new ScanThreads(4);
+                var budget =
+                        new QueryBudget(
+                                new ShardQuerySettings(1, 1, 64 << 20, 0).newMemoryBudget(),
+                                Deadline.after(Duration.ofMinutes(5)))) {
+            QueryThreads.run(budget, () -> scan.run(threads, budget));
+        }
+
+        assertThat(listed).hasValue(4);
+        assertThat(workers).hasValue(1);
     }
 }

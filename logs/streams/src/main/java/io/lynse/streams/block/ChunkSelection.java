@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Presents the blocks of a stream as the {@link ChunkTree} of one request. The times are inclusive.
@@ -21,10 +20,9 @@ import java.util.stream.Stream;
 record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) {
     /** Returns a node for each tree that can have selected events. */
     List<ChunkTree> nodes(BlockTree... trees) {
-        return Stream.of(trees)
-                .filter(tree -> overlaps(tree.totals().extent()))
-                .<ChunkTree>map(this::node)
-                .toList();
+        var nodes = new ArrayList<ChunkTree>(trees.length);
+        for (BlockTree tree : trees) if (overlaps(tree.totals().extent())) nodes.add(node(tree));
+        return nodes;
     }
 
     private boolean overlaps(Extent extent) {
@@ -93,9 +91,9 @@ record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) 
     }
 
     private List<EventChunk> selected(EventBlock block, List<EventChunk> chunks) {
-        return MaskedChunk.mask(
-                chunks.stream().filter(chunk -> overlaps(Extent.of(chunk))).toList(),
-                block.deleted());
+        var overlapping = new ArrayList<EventChunk>(chunks.size());
+        for (EventChunk chunk : chunks) if (overlaps(Extent.of(chunk))) overlapping.add(chunk);
+        return MaskedChunk.mask(overlapping, block.deleted());
     }
 
     private static List<EventChunk> chunksOf(String stream, StoredSegment segment) {

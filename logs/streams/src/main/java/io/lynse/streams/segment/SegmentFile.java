@@ -36,6 +36,9 @@ public final class SegmentFile implements AutoCloseable {
     private final CachedIndex<List<SegmentChunk>> chunks =
             new CachedIndex<>(evicted -> evicted.forEach(DirectoryCache::remove));
 
+    /** Finding the range encodes the whole index, so only the first selector does that. */
+    private volatile @Nullable ByteRange labelTableRange;
+
     private SegmentFile(
             SegmentInput input,
             SegmentDescription description,
@@ -188,9 +191,14 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     @Nullable StoredLabelRows labelTable() {
-        ByteRange range =
-                SegmentFormat.labelTable(
-                        index().stream().map(SegmentChunk::entry).toList(), description.bytes());
+        ByteRange range = labelTableRange;
+        if (range == null) {
+            range =
+                    SegmentFormat.labelTable(
+                            index().stream().map(SegmentChunk::entry).toList(),
+                            description.bytes());
+            labelTableRange = range;
+        }
         return range.bytes() == 0 ? null : LabelTable.read(input, range, labelEscapes);
     }
 
