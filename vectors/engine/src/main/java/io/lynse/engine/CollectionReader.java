@@ -19,6 +19,7 @@ import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.BatchPlan;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.Searcher;
+import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.quantized.VectorQuantizer;
 import io.lynse.engine.view.ReadView;
 import io.lynse.error.LynseError;
@@ -99,13 +100,12 @@ final class CollectionReader {
                     var plan =
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
                     reserveMemory(plan, memory);
+                    FilteredRows scope =
+                            views.scope(view, query.options().where(), memory, deadline);
+                    recordSearches(id, mainGraph(id), scope, query.options(), 1);
                     Hits hits =
                             searcher.search(
-                                            views.scope(
-                                                    view,
-                                                    query.options().where(),
-                                                    memory,
-                                                    deadline),
+                                            scope,
                                             metric(info, query.options()),
                                             index(info, query.options()),
                                             one,
@@ -135,13 +135,11 @@ final class CollectionReader {
                     var plan =
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live()));
                     reserveMemory(plan, memory);
-                    Hits hits =
-                            namedVectors.search(
-                                    views.scope(view, query.options().where(), memory, deadline),
-                                    field,
-                                    query,
-                                    memory,
-                                    deadline);
+                    FilteredRows scope =
+                            views.scope(view, query.options().where(), memory, deadline);
+                    HnswIndex graph = HnswIndex.of(field.indexMode(), field.parameters());
+                    recordSearches(id, graph, scope, query.options(), 1);
+                    Hits hits = namedVectors.search(scope, field, query, memory, deadline);
                     memory.uncountHeap(plan.scratchBytes());
                     return hits;
                 });
@@ -230,6 +228,23 @@ final class CollectionReader {
                 options);
     }
 
+    private @Nullable HnswIndex mainGraph(CollectionId id) {
+        CollectionRecord record = views.record(id);
+        return HnswIndex.of(record.info().indexMode(), record.indexParameters());
+    }
+
+    /** Reports the searches that use a graph, because a merge can make them faster. */
+    private void recordSearches(
+            CollectionId id,
+            @Nullable HnswIndex index,
+            FilteredRows scope,
+            Query.Options options,
+            int queries) {
+        if (index == null || options.k() == 0 || !options.allowsApproximation()) return;
+        if (options.metric() == null || options.metric() == index.graph().metric())
+            collections.recordSearches(id, index, options, queries, scope::selectivity);
+    }
+
     List<Hits> batchSearch(
             CollectionId id,
             Vectors queries,
@@ -255,6 +270,7 @@ final class CollectionReader {
                             block[q] = queries.row(from + q);
                             validateQuery(block[q], view.dimension());
                         }
+                        recordSearches(id, mainGraph(id), scope, options, block.length);
                         results.addAll(
                                 searcher.search(
                                         scope,

@@ -11,6 +11,7 @@ import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexStats;
+import io.lynse.engine.vector.hnsw.merge.GraphMerges;
 import io.lynse.engine.vector.hnsw.merge.GraphPlan;
 import io.lynse.engine.vector.hnsw.merge.IndexScheduler;
 import io.lynse.engine.view.ReadView;
@@ -594,6 +595,11 @@ public final class Collection implements AutoCloseable {
             if (Thread.currentThread().isInterrupted()) return;
             LockSupport.parkNanos(GRAPH_POLL_INTERVAL.toNanos());
         }
+    }
+
+    /** Returns the merge policy, to which searches report. */
+    GraphMerges merges() {
+        return files.merges();
     }
 
     /**

@@ -104,7 +104,13 @@ final class CollectionFiles implements AutoCloseable {
             sidecars.deleteOrphans();
             boolean exists = DirectoryReader.indexExists(directory);
             var buildCounter = new GraphBuildCounter();
-            var merges = new GraphMerges(indexes, builds, buildCounter, mergeListener);
+            var merges =
+                    new GraphMerges(
+                            indexes,
+                            builds,
+                            buildCounter,
+                            mergeListener,
+                            scheduler.indexFiles().hasSpareSpaceFor());
             var commits = pins.new DeletionPolicy();
             var writer =
                     new IndexWriter(

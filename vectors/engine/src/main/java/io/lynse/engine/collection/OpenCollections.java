@@ -5,6 +5,7 @@ import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.CollectionSlot.Closed;
 import io.lynse.engine.collection.CollectionSlot.Open;
+import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.files.Shortage;
@@ -12,6 +13,7 @@ import io.lynse.model.attachment.RemovedVectors;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.search.Query;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
@@ -44,6 +46,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -208,6 +211,17 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public void awaitGraphs(CollectionId id, Deadline deadline) {
         if (slot(id).state() instanceof Open(Collection collection))
             collection.awaitGraphs(deadline);
+    }
+
+    /** See {@link io.lynse.engine.vector.hnsw.merge.GraphMerges#recordSearches}. */
+    public void recordSearches(
+            CollectionId id,
+            HnswIndex index,
+            Query.Options options,
+            int queries,
+            DoubleSupplier selectivity) {
+        if (slot(id).state() instanceof Open(Collection collection))
+            collection.merges().recordSearches(index, options, queries, selectivity);
     }
 
     /**

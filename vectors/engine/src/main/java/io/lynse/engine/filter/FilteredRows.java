@@ -1,6 +1,7 @@
 package io.lynse.engine.filter;
 
 import io.lynse.engine.view.ReadView;
+import io.lynse.engine.view.ViewPart;
 
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,14 @@ public record FilteredRows(ReadView view, @Nullable List<FixedBitSet> selected) 
     /** Returns the selected rows of one part, or null if all rows are selected. */
     public @Nullable FixedBitSet selected(int part) {
         return selected == null ? null : selected.get(part);
+    }
+
+    /** Returns the selected fraction of the view's rows, including those that are deleted. */
+    public double selectivity() {
+        if (selected == null) return 1;
+        long rows = 0;
+        for (ViewPart part : view.parts()) rows += part.size();
+        return (double) size() / Math.max(1, rows);
     }
 
     /** Returns the number of selected rows in one part, including those that are deleted. */

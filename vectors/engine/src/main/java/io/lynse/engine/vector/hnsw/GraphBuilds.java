@@ -53,6 +53,7 @@ public final class GraphBuilds {
     private final Semaphore smallPermit = new Semaphore(1, true);
     private final GraphTasks warmUps = new GraphTasks("lynse-graph-warm-up-", 1);
     private final AtomicInteger runningLoads = new AtomicInteger();
+    private final AtomicInteger largeMerges = new AtomicInteger();
     private final AtomicBoolean isWarm = new AtomicBoolean();
 
     private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
@@ -115,6 +116,19 @@ public final class GraphBuilds {
         } finally {
             runningLoads.decrementAndGet();
         }
+    }
+
+    /** Returns whether any collection is running a merge that an optional one should follow. */
+    public boolean hasLargeMerge() {
+        return largeMerges.get() > 0;
+    }
+
+    public void onLargeMergeStarted() {
+        largeMerges.incrementAndGet();
+    }
+
+    public void onLargeMergeEnded() {
+        largeMerges.decrementAndGet();
     }
 
     public GraphMemory memory() {

@@ -71,6 +71,11 @@ public final class GraphSearch {
         return liveCount / CODES_PER_VISIT <= expectedVisits(beam, liveCount, rows);
     }
 
+    /** Returns the visits that take as long as a traversal, or as a faster scan of the codes. */
+    public static long cost(int beam, int liveCount, int rows) {
+        return Math.min(expectedVisits(beam, liveCount, rows), liveCount / CODES_PER_VISIT);
+    }
+
     /** Returns whether the segment has a graph for this metric. */
     public static boolean hasGraph(LeafReader reader, Metric metric) {
         return reader instanceof SegmentReader segment

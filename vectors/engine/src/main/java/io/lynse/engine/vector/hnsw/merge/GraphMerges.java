@@ -7,9 +7,11 @@ import io.lynse.engine.vector.hnsw.GraphBuildCounter;
 import io.lynse.engine.vector.hnsw.GraphBuilds;
 import io.lynse.engine.vector.hnsw.GraphHeapEstimate;
 import io.lynse.engine.vector.hnsw.GraphRequest;
+import io.lynse.engine.vector.hnsw.GraphSearch;
 import io.lynse.engine.vector.hnsw.GraphSpec;
 import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.hnsw.IndexState;
+import io.lynse.model.search.Query;
 
 import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.DirectoryReader;
@@ -30,6 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,12 +43,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
  * The merge policy and scheduler of one collection. Without a graph index, merges are tiered. With
  * one, {@link GraphPlan} selects the graph merges, and the remaining flat segments are merged in
- * tiers. Thread-safe.
+ * tiers. If no other graph merge is due, searches can cause a {@link Consolidation}. Thread-safe.
  *
  * <p>A merge that cannot write, for example on a full disk, is aborted, and no merge starts for one
  * minute.
@@ -70,16 +76,22 @@ public final class GraphMerges {
     private static final double FLAT_SEGMENT_MIB_MIN = 32;
     private static final double FLAT_SEGMENT_MIB_MAX = 5 << 10;
 
+    /** The files of a segment's graphs and other indexes are assumed to double its size. */
+    private static final int DISK_SPACE_FACTOR = 2;
+
     /** The merge of the current thread, which Lucene does not pass to the warmer. */
     private static final ScopedValue<MergePolicy.OneMerge> RUNNING = ScopedValue.newInstance();
 
     /** The backoff after a merge fails to write. */
     public static final Duration FAILURE_BACKOFF = Duration.ofMinutes(1);
 
-    /** Receives merge events. It is called on the merge thread and must not block. */
+    /** Receives merge events. It is called on merge and search threads, and must not block. */
     public interface Listener {
 
-        /** Called when a merge or other work on a graph ends, whatever its outcome. */
+        /**
+         * Called when a merge or other work on a graph ends, whatever its outcome, and when a
+         * consolidation may be due. The listener should trigger merge selection.
+         */
         void onMergeEnded();
 
         /**
@@ -91,10 +103,15 @@ public final class GraphMerges {
 
     private record Failure(IndexState.Problem problem, long atNanos) {}
 
+    /** Refers to no merge, because a merge retains the readers of its sources. */
+    private record StartedConsolidation(List<String> names, GraphPlan.Segment result) {}
+
     private final GraphBuilds builds;
     private final GraphBuildCounter buildCounter;
     private final Listener listener;
+    private final LongPredicate hasSpareSpaceFor;
     private final LongSupplier clock;
+    private final ConsolidationLedger ledger = new ConsolidationLedger();
     private final TieredMergePolicy tiered = new TieredMergePolicy();
     private final Policy policy = new Policy();
     private final AtomicInteger runningMerges = new AtomicInteger();
@@ -104,6 +121,9 @@ public final class GraphMerges {
     private volatile ErasureBound erasure = ErasureBound.NONE;
     private volatile @Nullable Failure failure;
 
+    /** The latest consolidation, unless it failed. Its sources stay published briefly after it. */
+    private volatile @Nullable StartedConsolidation consolidation;
+
     /** Comes from the published segments, because an empty collection may have no dimension. */
     private volatile int dimension = 1;
 
@@ -112,13 +132,15 @@ public final class GraphMerges {
 
     /**
      * @param buildCounter counts the graph builds of this collection
+     * @param hasSpareSpaceFor tests whether the disk can take an optional merge of a size
      */
     public GraphMerges(
             DerivedIndexes indexes,
             GraphBuilds builds,
             GraphBuildCounter buildCounter,
-            Listener listener) {
-        this(indexes, builds, buildCounter, listener, System::nanoTime);
+            Listener listener,
+            LongPredicate hasSpareSpaceFor) {
+        this(indexes, builds, buildCounter, listener, hasSpareSpaceFor, System::nanoTime);
     }
 
     GraphMerges(
@@ -126,7 +148,9 @@ public final class GraphMerges {
             GraphBuilds builds,
             GraphBuildCounter buildCounter,
             Listener listener,
+            LongPredicate hasSpareSpaceFor,
             LongSupplier clock) {
+        this.hasSpareSpaceFor = hasSpareSpaceFor;
         this.builds = builds;
         this.buildCounter = buildCounter;
         this.listener = listener;
@@ -152,12 +176,29 @@ public final class GraphMerges {
                 });
     }
 
-    /** Takes the dimension from the published segments. */
+    /** Takes the dimension and the possible consolidation from the published segments. */
     public void onPublished(DirectoryReader reader) {
         if (!reader.leaves().isEmpty()) {
             LeafReader first = reader.leaves().getFirst().reader();
             dimension = first.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
         }
+        GraphRequest request = requested;
+        ledger.onPublished(
+                request.hasLinks() ? consolidationOf(segments(reader, request), request) : null);
+    }
+
+    /**
+     * Counts approximate searches towards a consolidation. Does not block.
+     *
+     * @param index the index of the searched vector
+     * @param selectivity returns the fraction of the rows that match the filter
+     */
+    public void recordSearches(
+            HnswIndex index, Query.Options options, int queries, DoubleSupplier selectivity) {
+        IntUnaryOperator beam =
+                rows -> index.width(options.k(), options.beam(), GraphSearch.beamFactorMin(rows));
+        if (ledger.addWaste(each -> queries * each.waste(beam, selectivity.getAsDouble())))
+            listener.onMergeEnded();
     }
 
     public boolean isMerging() {
@@ -174,6 +215,16 @@ public final class GraphMerges {
 
     private GraphPlan plan(List<GraphPlan.Segment> segments, GraphRequest request, long rowsMax) {
         return GraphPlan.of(segments, request.mMax(), builds.heapMax(), rowsMax);
+    }
+
+    private @Nullable Consolidation consolidationOf(
+            List<GraphPlan.Segment> segments, GraphRequest request) {
+        return Consolidation.of(segments, request.mMax(), builds.heapMax(), rowsMax());
+    }
+
+    private boolean isConsolidation(MergePolicy.OneMerge merge) {
+        return consolidation instanceof StartedConsolidation started
+                && merge.segments.stream().anyMatch(each -> started.names.contains(each.info.name));
     }
 
     private double flatSegmentMibMax() {
@@ -193,9 +244,16 @@ public final class GraphMerges {
         }
     }
 
-    /** Makes later merges rewrite the segments of an erasure, however few rows are deleted. */
+    /**
+     * Makes later merges rewrite the segments of an erasure, however few rows are deleted. Aborts a
+     * consolidation, for which the erasure would have to wait.
+     */
     public void requestRewrites(ErasureBound bound) {
         erasure = bound;
+        if (bound.equals(ErasureBound.NONE)) return;
+        for (GraphMerge running : proposed) {
+            if (isConsolidation(running)) running.setAborted();
+        }
     }
 
     /** Returns the build counts since the collection was opened. */
@@ -223,11 +281,17 @@ public final class GraphMerges {
         return new IndexState(phase, rows, linked, problem);
     }
 
-    /** Returns whether a graph merge is running or due, or becomes due with the next flush. */
+    /**
+     * Returns whether a graph merge is running or due, or becomes due with the next flush. A
+     * consolidation is optional, so it counts as finished.
+     */
     public boolean isBuildDue(DirectoryReader reader, int memtableRows) {
         GraphRequest request = requested;
         if (!request.hasLinks()) return false;
         var segments = new ArrayList<>(segments(reader, request));
+        if (consolidation instanceof StartedConsolidation started
+                && segments.removeIf(segment -> started.names.contains(segment.name())))
+            segments.add(started.result);
         segments.add(new GraphPlan.Segment("memtable", memtableRows, memtableRows, false, false));
         return plan(segments, request, rowsMax()) instanceof GraphPlan.Merge;
     }
@@ -345,12 +409,49 @@ public final class GraphMerges {
                         ? graphMerge(infos, small.segments(), request)
                         : flatMerge(trigger, infos, context, request);
             }
+            Consolidation top = consolidationOf(segments, request);
             return switch (plan(segments, request, rowsMax())) {
-                case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, request);
+                case GraphPlan.Merge merge -> {
+                    ledger.repay(merge);
+                    yield graphMerge(infos, merge.segments(), request);
+                }
                 case GraphPlan.Wait() -> null;
+                case GraphPlan.UpToDate() when top != null && canStart(top, infos) ->
+                        consolidate(top, infos, request);
                 case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
                         flatMerge(trigger, infos, context, request);
             };
+        }
+
+        /**
+         * A consolidation yields to the large merges of all collections. The consolidations of a
+         * process therefore take turns, and do not count on the same free space.
+         */
+        private boolean canStart(Consolidation next, SegmentInfos infos) throws IOException {
+            if (!ledger.isDue(next) || !erasure.equals(ErasureBound.NONE) || builds.hasLargeMerge())
+                return false;
+            long bytes = 0;
+            for (SegmentCommitInfo info : select(infos, next.names())) bytes += info.sizeInBytes();
+            try {
+                return hasSpareSpaceFor.test(DISK_SPACE_FACTOR * bytes);
+            } catch (UncheckedIOException unknownSpace) {
+                return false; // An optional merge must not fail the collection.
+            }
+        }
+
+        private MergeSpecification consolidate(
+                Consolidation next, SegmentInfos infos, GraphRequest request) {
+            log.atInfo()
+                    .addKeyValue("segments", next.sources().size())
+                    .addKeyValue("rows", next.merged().rows())
+                    .log("consolidating segments to speed up searches");
+            ledger.charge(next);
+            consolidation = new StartedConsolidation(next.names(), next.merged());
+            return graphMerge(infos, next.names(), request);
+        }
+
+        private static List<SegmentCommitInfo> select(SegmentInfos infos, List<String> names) {
+            return infos.asList().stream().filter(info -> names.contains(info.info.name)).toList();
         }
 
         /**
@@ -427,12 +528,7 @@ public final class GraphMerges {
 
         private MergeSpecification graphMerge(
                 SegmentInfos infos, List<String> names, GraphRequest request) {
-            var merge =
-                    new GraphMerge(
-                            infos.asList().stream()
-                                    .filter(info -> names.contains(info.info.name))
-                                    .toList(),
-                            request.main());
+            var merge = new GraphMerge(select(infos, names), request.main());
             proposed.add(merge);
             var specification = new MergeSpecification();
             specification.add(merge);
@@ -474,7 +570,11 @@ public final class GraphMerges {
         @Override
         protected void doMerge(MergeSource source, MergePolicy.OneMerge merge) throws IOException {
             boolean done = false;
+            boolean buildsGraph = merge instanceof GraphMerge;
+            boolean isLarge = buildsGraph && merge.totalNumDocs() >= Consolidation.ROWS_MIN;
             runningMerges.incrementAndGet();
+            if (buildsGraph) ledger.onGraphMergeStarted();
+            if (isLarge) builds.onLargeMergeStarted();
             try {
                 ScopedValue.where(RUNNING, merge)
                         .where(
@@ -487,6 +587,9 @@ public final class GraphMerges {
                                 });
                 done = true; // Also reached if the merge was aborted.
             } finally {
+                if ((!done || merge.isAborted()) && isConsolidation(merge)) consolidation = null;
+                if (isLarge) builds.onLargeMergeEnded();
+                if (buildsGraph) ledger.onGraphMergeEnded();
                 runningMerges.decrementAndGet();
                 if (!done) countFailure(merge);
                 listener.onMergeEnded();

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * small flat segments, which searches scan. The other segments have graphs, and form levels of
  * growing size. A graph absorbs the tail and all smaller graphs once they are large enough next to
  * it, so a row is copied a logarithmic number of times. If the rows exceed the memory of one build,
- * the top level has several graphs. The decision is a pure function.
+ * the top level has several graphs. The decision is a pure function. Below its thresholds, searches
+ * can cause a {@link Consolidation}.
  */
 public sealed interface GraphPlan {
 
@@ -71,12 +72,7 @@ public sealed interface GraphPlan {
     static GraphPlan of(List<Segment> segments, int m, long heapMax, long rowsMax) {
         List<Segment> buildable =
                 segments.stream().filter(segment -> fits(segment.live, m, heapMax)).toList();
-        List<Segment> sources =
-                nextSources(
-                        buildable,
-                        rows ->
-                                rows <= Math.max(rowsMax, 2 * GRAPH_ROWS_MIN)
-                                        && fits(rows, m, heapMax));
+        List<Segment> sources = nextSources(buildable, combinable(m, heapMax, rowsMax));
         if (sources.stream().anyMatch(Segment::merging)) return new Wait();
         if (!sources.isEmpty())
             return new Merge(sources.stream().map(Segment::name).toList(), (int) live(sources));
@@ -88,10 +84,29 @@ public sealed interface GraphPlan {
                 : new UpToDate();
     }
 
+    /**
+     * Returns the largest graph that has room for all smaller graphs and the tail, followed by
+     * those segments. Returns an empty list if there is no such graph.
+     */
+    static List<Segment> topLevel(List<Segment> segments, int m, long heapMax, long rowsMax) {
+        LongPredicate combinable = combinable(m, heapMax, rowsMax);
+        List<Segment> tail = tail(segments);
+        List<Segment> graphs = graphs(segments);
+        for (int level = 0; level < graphs.size(); level++) {
+            List<Segment> sources = concat(graphs.subList(level, graphs.size()), tail);
+            if (combinable.test(live(sources))) return sources;
+        }
+        return List.of();
+    }
+
+    private static LongPredicate combinable(int m, long heapMax, long rowsMax) {
+        return rows -> rows <= Math.max(rowsMax, 2 * GRAPH_ROWS_MIN) && fits(rows, m, heapMax);
+    }
+
     /** Returns the segments of the next merge, or an empty list if no merge is due. */
     private static List<Segment> nextSources(List<Segment> segments, LongPredicate combinable) {
         List<Segment> tail = tail(segments);
-        List<Segment> graphs = largestFirst(segments).stream().filter(Segment::graph).toList();
+        List<Segment> graphs = graphs(segments);
         for (Segment graph : graphs) {
             if (graph.rows - graph.live <= graph.rows / DELETED_DIVISOR) continue;
             // The other segments may have new versions of the deleted rows, which take their nodes.
@@ -125,6 +140,10 @@ public sealed interface GraphPlan {
 
     private static List<Segment> tail(List<Segment> segments) {
         return segments.stream().filter(segment -> !segment.graph && segment.live > 0).toList();
+    }
+
+    private static List<Segment> graphs(List<Segment> segments) {
+        return largestFirst(segments).stream().filter(Segment::graph).toList();
     }
 
     private static List<Segment> largestFirst(List<Segment> segments) {

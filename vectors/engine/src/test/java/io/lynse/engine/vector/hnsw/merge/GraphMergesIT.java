@@ -11,6 +11,7 @@ import io.lynse.engine.vector.hnsw.GraphHeapEstimate;
 import io.lynse.engine.vector.hnsw.GraphMemory;
 import io.lynse.engine.vector.hnsw.GraphRequest;
 import io.lynse.engine.vector.hnsw.GraphSpec;
+import io.lynse.engine.vector.hnsw.HnswIndex;
 import io.lynse.engine.vector.hnsw.IndexState;
 import io.lynse.engine.vector.hnsw.IndexState.Cause;
 import io.lynse.engine.vector.hnsw.IndexState.Phase;
@@ -18,6 +19,7 @@ import io.lynse.engine.vector.hnsw.codec.VectorsFormat;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
 import io.lynse.model.row.ElementType;
+import io.lynse.model.search.Query;
 
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
@@ -38,10 +40,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
-/** Tests graph merges that run out of disk space or heap. */
+/** Tests graph merges that run out of disk space or heap, and the start of consolidations. */
 class GraphMergesIT {
 
     private static final int ROWS = 3_000;
@@ -54,6 +59,9 @@ class GraphMergesIT {
     private final AtomicLong nanos = new AtomicLong();
     private final RowDocument document = new RowDocument(DIMENSION);
     private final Random random = new Random(3);
+    private final AtomicBoolean hasSpareSpace = new AtomicBoolean(true);
+    private volatile Consumer<TrackedMerge> beforePublishing = _ -> {};
+    private GraphBuilds builds;
     private GraphMerges merges;
     private IndexWriter writer;
 
@@ -139,8 +147,91 @@ class GraphMergesIT {
                         });
     }
 
+    @Test
+    void aConsolidationWaitsForSearchesDiskSpaceLargeMergesAndErasures() throws IOException {
+        addGraphAndTail();
+        search(100);
+        assertNoMergeStarts();
+
+        hasSpareSpace.set(false);
+        search(100_000);
+        assertNoMergeStarts();
+
+        hasSpareSpace.set(true);
+        builds.onLargeMergeStarted();
+        assertNoMergeStarts();
+
+        builds.onLargeMergeEnded();
+        merges.requestRewrites(new ErasureBound(1));
+        assertNoMergeStarts();
+
+        merges.requestRewrites(ErasureBound.NONE);
+        int notifications = ended.get();
+        search(10_000);
+        assertThat(ended).hasValue(notifications + 1);
+        writer.maybeMerge();
+        await().until(() -> segmentSizes().size() == 1 && !merges.isMerging());
+
+        add(100);
+        search(10_000_000);
+        assertNoMergeStarts(); // The first consolidation has left too much debt.
+    }
+
+    @Test
+    void aConsolidationIsNoPendingBuildAndYieldsToAnErasure() throws IOException {
+        addGraphAndTail();
+        var running = new CompletableFuture<TrackedMerge>();
+        var resumed = new CompletableFuture<Boolean>();
+        beforePublishing =
+                merge -> {
+                    running.complete(merge);
+                    resumed.join();
+                };
+        try {
+            search(100_000);
+            writer.maybeMerge();
+            await().until(running::isDone);
+            assertThat(state().phase()).isEqualTo(Phase.READY);
+            try (DirectoryReader reader = DirectoryReader.open(writer)) {
+                assertThat(merges.isBuildDue(reader, 2_000)).isFalse();
+            }
+
+            merges.requestRewrites(new ErasureBound(1));
+            assertThat(running.join().isAborted()).isTrue();
+        } finally {
+            resumed.complete(true);
+        }
+        await().until(() -> !merges.isMerging());
+        try (DirectoryReader reader = DirectoryReader.open(writer)) {
+            assertThat(merges.isBuildDue(reader, 2_000)).isTrue();
+        }
+        assertThat(state().problem()).isNull();
+    }
+
+    private void addGraphAndTail() throws IOException {
+        add(Consolidation.ROWS_MIN);
+        merges.request(GraphRequest.of(SPEC));
+        writer.maybeMerge();
+        await().until(() -> ended.get() > 0);
+        add(100);
+    }
+
+    private void search(int queries) throws IOException {
+        try (DirectoryReader reader = DirectoryReader.open(writer)) {
+            merges.onPublished(reader);
+        }
+        merges.recordSearches(
+                new HnswIndex(SPEC, 64), new Query.Options(10, false, 0), queries, () -> 1);
+    }
+
+    private void assertNoMergeStarts() throws IOException {
+        writer.maybeMerge();
+        assertThat(writer.getMergingSegments()).isEmpty();
+        assertThat(segmentSizes()).hasSize(2);
+    }
+
     private void open(long heapMax) throws IOException {
-        var builds =
+        builds =
                 new GraphBuilds(
                         heapMax,
                         new GraphMemory(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, true));
@@ -162,7 +253,7 @@ class GraphMergesIT {
                                         return vectors;
                                     }
                                 });
-        merges.configure(config, (_, _) -> {});
+        merges.configure(config, (_, merge) -> beforePublishing.accept(merge));
         writer = new IndexWriter(new CompoundMergeDirectory(disk), config);
     }
 
@@ -180,7 +271,12 @@ class GraphMergesIT {
                     }
                 };
         return new GraphMerges(
-                new DerivedIndexes(disk, () -> {}), builds, buildCounter, listener, nanos::get);
+                new DerivedIndexes(disk, () -> {}),
+                builds,
+                buildCounter,
+                listener,
+                _ -> hasSpareSpace.get(),
+                nanos::get);
     }
 
     private void add(int rows) throws IOException {
