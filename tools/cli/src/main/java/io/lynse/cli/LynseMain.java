@@ -100,7 +100,7 @@ public final class LynseMain implements Runnable {
         var out =
                 new PrintWriter(
                         new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        int exitCode = execute(commandLine().setOut(out), System.getenv(), arguments);
+        int exitCode = execute(commandLine(arguments).setOut(out), System.getenv(), arguments);
         out.flush();
         System.exit(exitCode);
     }
@@ -116,12 +116,26 @@ public final class LynseMain implements Runnable {
         return line.execute(arguments);
     }
 
-    static CommandLine commandLine() {
-        var line =
-                new CommandLine(new LynseMain()).setDefaultValueProvider(DefaultAddress.STANDARD);
+    /** Returns a parser for arguments that start like these. Without any, it has all commands. */
+    public static CommandLine commandLine(String... arguments) {
+        CommandLine line = parserFor(arguments.length == 0 ? "" : arguments[0]);
+        line.setDefaultValueProvider(DefaultAddress.STANDARD);
         line.getCommandSpec().version(ProductVersion.line());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line.setExecutionExceptionHandler(LynseMain::handleFailure).setUsageHelpWidth(110);
+    }
+
+    /** Reading the annotations of all commands takes longer than most commands run. */
+    private static CommandLine parserFor(String name) {
+        Command root = LynseMain.class.getAnnotation(Command.class);
+        for (Class<?> command : root.subcommands()) {
+            boolean listsCommands =
+                    command == HelpCommand.class || command == CompletionCommand.class;
+            if (!listsCommands && command.getAnnotation(Command.class).name().equals(name))
+                return new CommandLine(CommandSpec.create().name(root.name()))
+                        .addSubcommand(command);
+        }
+        return new CommandLine(new LynseMain());
     }
 
     @Override

@@ -383,7 +383,7 @@ class AdoptCommandIT {
                 new ArrayList<>(
                         List.of("cluster", "adopt", sourceUri, "--url=" + destination.uri()));
         arguments.addAll(List.of(options));
-        return LynseMain.commandLine()
+        return LynseMain.commandLine("cluster")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments.toArray(String[]::new));

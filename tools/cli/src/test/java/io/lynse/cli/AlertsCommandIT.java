@@ -41,7 +41,7 @@ class AlertsCommandIT {
                                 _ -> json(200, "{\"data\": {\"destinations\": [\"webhook\"]}}"))
                         .on("/api/v1/alerts/test", _ -> test)) {
             var err = new StringWriter();
-            var line = LynseMain.commandLine().setErr(new PrintWriter(err, true));
+            var line = LynseMain.commandLine("alerts").setErr(new PrintWriter(err, true));
             String[] arguments = {
                 "alerts",
                 "set",

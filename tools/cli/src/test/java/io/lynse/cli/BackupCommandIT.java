@@ -37,7 +37,7 @@ class BackupCommandIT {
                                         Response.ok(
                                                 polls.getAndIncrement() == 0 ? running : failed))) {
             var line =
-                    LynseMain.commandLine()
+                    LynseMain.commandLine("backup")
                             .setOut(new PrintWriter(out, true))
                             .setErr(new PrintWriter(err, true));
 

@@ -152,7 +152,7 @@ class ClusterCommandIT {
     }
 
     private int run(String... arguments) {
-        CommandLine line = LynseMain.commandLine();
+        CommandLine line = LynseMain.commandLine("cluster");
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         var all = new ArrayList<>(List.of("cluster"));

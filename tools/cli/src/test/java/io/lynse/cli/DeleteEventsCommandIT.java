@@ -19,7 +19,7 @@ class DeleteEventsCommandIT {
 
     private int run(StubCoordinator server, String... arguments) {
         var line =
-                LynseMain.commandLine()
+                LynseMain.commandLine("delete-events")
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(new StringWriter()));
         return LynseMain.execute(

@@ -453,7 +453,7 @@ class LogCommandsIT {
     /** Passes the stub's port as the default port, as {@code bin/lynxdb} passes 3100. */
     private int run(String... arguments) {
         return LynseMain.execute(
-                LynseMain.commandLine()
+                LynseMain.commandLine(arguments)
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true)),
                 Map.of(DefaultAddress.PORT_VARIABLE, String.valueOf(server.uri().getPort())),

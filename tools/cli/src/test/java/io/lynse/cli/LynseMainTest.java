@@ -12,6 +12,7 @@ import picocli.CommandLine;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
 
 class LynseMainTest {
 
@@ -81,8 +82,21 @@ class LynseMainTest {
                 .doesNotContain("\tat ");
     }
 
+    @Test
+    void aCommandHasTheSameHelpWithoutTheOtherCommands() {
+        Map<String, CommandLine> all = LynseMain.commandLine().getSubcommands();
+
+        all.forEach(
+                (name, command) ->
+                        assertThat(LynseMain.commandLine(name).getSubcommands())
+                                .extractingByKey(name)
+                                .returns(command.getUsageMessage(), CommandLine::getUsageMessage));
+        assertThat(LynseMain.commandLine("status").getSubcommands()).containsOnlyKeys("status");
+        assertThat(LynseMain.commandLine("help").getSubcommands()).hasSameSizeAs(all);
+    }
+
     private int run(String... arguments) {
-        CommandLine line = LynseMain.commandLine();
+        CommandLine line = LynseMain.commandLine(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -322,7 +322,7 @@ class NodeCommandsIT {
 
     private int runIn(Map<String, String> environment, String... arguments) {
         var line =
-                LynseMain.commandLine()
+                LynseMain.commandLine(arguments)
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         return LynseMain.execute(line, environment, arguments);

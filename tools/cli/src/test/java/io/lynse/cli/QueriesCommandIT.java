@@ -184,7 +184,7 @@ class QueriesCommandIT {
 
     private int execute(String... arguments) {
         var line =
-                LynseMain.commandLine()
+                LynseMain.commandLine(arguments)
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         return LynseMain.execute(line, Map.of(), arguments);

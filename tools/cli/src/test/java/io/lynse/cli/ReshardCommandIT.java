@@ -197,7 +197,7 @@ class ReshardCommandIT {
 
     private int run(String arguments) {
         var line =
-                LynseMain.commandLine()
+                LynseMain.commandLine(arguments.split(" ", -1))
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         String all = arguments + " --url " + server.uri();

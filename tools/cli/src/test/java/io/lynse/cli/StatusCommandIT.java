@@ -174,7 +174,7 @@ class StatusCommandIT {
                         return out.toString().contains("healthy");
                     }
                 };
-        CommandLine line = LynseMain.commandLine().setOut(closesWhenHealthy);
+        CommandLine line = LynseMain.commandLine("status").setOut(closesWhenHealthy);
         assertThat(line.execute("status", "--watch", "--url=" + server.uri())).isZero();
         assertThat(out.toString())
                 .containsSubsequence("no response from", "cluster healthy")
@@ -238,7 +238,7 @@ class StatusCommandIT {
                 var arguments = new ArrayList<>(List.of(command.split(" ")));
                 arguments.addAll(List.of("--url", url, "--tls-authority", authority.toString()));
                 assertThat(
-                                LynseMain.commandLine()
+                                LynseMain.commandLine(arguments.getFirst())
                                         .setErr(new PrintWriter(err, true))
                                         .execute(arguments.toArray(String[]::new)))
                         .as(command)
@@ -281,7 +281,7 @@ class StatusCommandIT {
     }
 
     private int runAt(String url, String... options) {
-        return LynseMain.commandLine()
+        return LynseMain.commandLine("status")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(

@@ -114,7 +114,7 @@ class UsageCommandIT {
 
     private int run(String... arguments) {
         CommandLine line =
-                LynseMain.commandLine()
+                LynseMain.commandLine(arguments)
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         String port = String.valueOf(server.uri().getPort());

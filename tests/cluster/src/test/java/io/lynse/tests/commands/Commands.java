@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.cli.LynseMain;
 import io.lynse.testkit.http.Api;
 
-import picocli.CommandLine;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -38,8 +36,7 @@ public record Commands(Api api) {
         var all = new ArrayList<>(List.of(arguments));
         all.add("--url=" + api.base());
         int exitCode =
-                new CommandLine(new LynseMain())
-                        .setCaseInsensitiveEnumValuesAllowed(true)
+                LynseMain.commandLine(arguments)
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true))
                         .execute(all.toArray(String[]::new));
