@@ -81,11 +81,12 @@ trap print_summary EXIT
 # Repeats the failures at the end, because other modules and steps keep printing after them.
 print_failed_tests() { .ci/reports.py failed "$started_at"; }
 
-# install_packages [COMMAND:PACKAGE]...: installs the missing Debian packages that both scripts need, and those given.
+browser_packages=(chromium:chromium chromedriver:chromium-driver)
+
+# install_packages [COMMAND:PACKAGE]...: installs the missing Debian packages that the linters need, and those given.
 install_packages() {
   local pair missing=()
-  for pair in mvn:maven git:git python3:python3 curl:curl npm:npm unzip:unzip \
-    chromium:chromium chromedriver:chromium-driver "$@"; do
+  for pair in mvn:maven git:git python3:python3 curl:curl npm:npm unzip:unzip "$@"; do
     command -v "${pair%%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
