@@ -74,7 +74,7 @@ public record StreamDistribution(List<GroupStreams> groups, int shardWithoutHost
                         : "Send larger batches, or use more distinct host values, such as one per"
                                 + " container.";
         return Optional.of(
-                "Shard group %s has %d%% of the events. Requests with fewer than %d events, and documents with an _id, stay in the group of their host. The Loki entries of a host move to the next group every 73 minutes. %s"
+                "Shard group %s has %d%% of the events. Requests with fewer than %d events, and documents with an _id, stay in the group of their host. The Loki entries of a host stay in one group for up to 73 minutes, so their skew evens out with time. %s"
                         .formatted(
                                 largest.name(),
                                 100 * largest.events() / total,
