@@ -51,7 +51,7 @@ class ApiKeyInterceptorIT {
     @ValueSource(strings = {"", "sesam", "sesamee", "Sesame", "nex", "sesame,next"})
     void everyMethodRejectsMissingOrWrongKey(@Nullable String wrong) throws IOException {
         try (var shard = RunningShard.open(directory, KEYS, wrong)) {
-            assertThat(methods()).hasSize(40 + 7 + 5 + 4 + 1);
+            assertThat(methods()).hasSize(42 + 7 + 5 + 4 + 1);
             for (MethodDescriptor<?, ?> method : methods()) {
                 var rejected =
                         catchThrowableOfType(
