@@ -103,7 +103,8 @@ class QueriesPageIT {
     void aLimitedKeyGetsOnlyThePagesThatItMayUse() {
         signIn("#/cluster", LIMITED).waitForCount(".page-vectors", 1);
 
-        assertThat(browser.texts("#top nav a")).containsExactly("Vectors", "Queries", "Usage");
+        assertThat(browser.texts("#top nav a"))
+                .containsExactly("Vectors", "Requests", "Queries", "Usage");
         browser.click("#top nav a", "Queries").waitForText("main", "No running queries");
     }
 
