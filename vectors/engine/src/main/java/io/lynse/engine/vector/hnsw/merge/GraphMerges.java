@@ -250,7 +250,11 @@ public final class GraphMerges {
      */
     public void requestRewrites(ErasureBound bound) {
         erasure = bound;
-        if (bound.equals(ErasureBound.NONE)) return;
+        abortConsolidationIfErasing();
+    }
+
+    private void abortConsolidationIfErasing() {
+        if (erasure.equals(ErasureBound.NONE)) return;
         for (GraphMerge running : proposed) {
             if (isConsolidation(running)) running.setAborted();
         }
@@ -447,7 +451,9 @@ public final class GraphMerges {
                     .log("consolidating segments to speed up searches");
             ledger.charge(next);
             consolidation = new StartedConsolidation(next.names(), next.merged());
-            return graphMerge(infos, next.names(), request);
+            MergeSpecification merge = graphMerge(infos, next.names(), request);
+            abortConsolidationIfErasing(); // An erasure may have begun since canStart.
+            return merge;
         }
 
         private static List<SegmentCommitInfo> select(SegmentInfos infos, List<String> names) {
