@@ -50,6 +50,7 @@ jobs:
           - python-client documents qdrant shippers openapi large-bodies
           - released-clients
           - long large-demo remote-month
+          - capacity
           - linearizability alerts
           - faults restores
           - release upgrade

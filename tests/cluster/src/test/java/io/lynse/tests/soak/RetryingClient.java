@@ -49,6 +49,11 @@ public final class RetryingClient {
 
     /** Sends any request. Fails unless the final response has the status 200. */
     public ApiResponse send(String method, String path, String contentType, byte[] body) {
+        return respond(method, path, contentType, body).orFail(path);
+    }
+
+    /** Sends any request, and returns the first response that is not a temporary failure. */
+    public ApiResponse respond(String method, String path, String contentType, byte[] body) {
         return retry(
                 path,
                 (api, key) ->
@@ -83,7 +88,8 @@ public final class RetryingClient {
     }
 
     void ingest(String stream, List<String> lines) {
-        retry("ingest", (api, key) -> new NumberedEvents(api, stream).sendLines(lines, key));
+        retry("ingest", (api, key) -> new NumberedEvents(api, stream).sendLines(lines, key))
+                .orFail("ingest");
     }
 
     /** Runs a log query, and returns the {@code data} of the response. */
@@ -104,7 +110,8 @@ public final class RetryingClient {
                                 throw new IOException("incomplete response: " + last);
                             return response;
                         });
-        return complete.text()
+        return complete.orFail(text)
+                .text()
                 .lines()
                 .map(Api.JSON::readTree)
                 .filter(row -> !row.has("__meta"))
@@ -120,8 +127,7 @@ public final class RetryingClient {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> attempt(description, request, key), Optional::isPresent)
-                .orElseThrow()
-                .orFail(description);
+                .orElseThrow();
     }
 
     private Optional<ApiResponse> attempt(String description, Request request, String key) {
