@@ -15,8 +15,25 @@ interface AddedFeatures {
         return List.of();
     }
 
+    /** Runs after each restart of a rolling upgrade or a rollback of all nodes. */
+    default void continueAfterRestart() throws IOException {}
+
+    /** Runs when every node is upgraded, and the finalization is pending. */
+    default void continueAfterUpgrade() throws IOException {}
+
+    /** Runs when every node is rolled back. */
+    default void continueAfterRollback() throws IOException {}
+
     /** Continues the work that the previous release has begun. The load is still running. */
     default void continueAfterFinalization() throws IOException {}
+
+    /** Writes data that only the finalized cluster accepts. Its log blocks may stay local. */
+    default void useNewFormats() throws IOException {}
+
+    /** Returns the checks that a backup must pass if it begins after this call. */
+    default List<ContinuousLoad.Operation> backupChecks() {
+        return List.of();
+    }
 
     /** Verifies all data. No write may be running. */
     default void verifyAll() throws IOException {}

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,8 +50,6 @@ class AllFeaturesUpgradeRun {
     /** Keeps a long run within the deduplication window, and within one page of events. */
     private static final Duration LONG_RUN_PAUSE = Duration.ofMillis(200);
 
-    private record Backup(String name, List<ContinuousLoad.Operation> checks) {}
-
     private final Path current = Repository.root();
     private final Webhook webhook = new Webhook();
     private final EqualCluster cluster;
@@ -66,6 +65,7 @@ class AllFeaturesUpgradeRun {
     private final NumberedLogs raw = new NumberedLogs(balancer, Protocol.RAW);
     private final NumberedLogs pushed = new NumberedLogs(balancer, Protocol.LOKI);
     private final NumberedAlerts alerts = new NumberedAlerts(balancer, webhook);
+    private final Map<String, List<ContinuousLoad.Operation>> checksByBackup = new HashMap<>();
 
     AllFeaturesUpgradeRun(TestInfo test) throws IOException {
         cluster =
@@ -110,42 +110,53 @@ class AllFeaturesUpgradeRun {
 
     @Test
     void fromRelease050() throws IOException {
-        upgradeAndRollBack("0.5.0");
+        AddedFeatures added = configureRelease050Features("0.5.0");
+        startWithData(installation("0.5.0"), added);
+        upgradeAndRollBack("0.5.0", added);
     }
 
+    /** Also restores the backups from before the upgrade, and those of the mixed cluster. */
     @Test
     void fromRelease060() throws IOException {
-        upgradeAndRollBack("0.6.0");
+        Path previous = installation("0.6.0");
+        var added =
+                new Release060Features(
+                        cluster,
+                        store,
+                        balancer,
+                        qdrantBalancer,
+                        configureRelease050Features("0.6.0"));
+        startWithData(previous, added);
+        backUp("original", added);
+        upgradeAndRollBack("0.6.0", added);
+
+        restore("upgrading", previous);
+        for (String backup : List.of("original", "rolling-back", "upgrading-again"))
+            restore(backup, current);
     }
 
     /** Also rolls back every node, and restores backups across the two releases. */
-    private void upgradeAndRollBack(String release) throws IOException {
+    private void upgradeAndRollBack(String release, AddedFeatures added) throws IOException {
         Path previous = installation(release);
-        var added =
-                new Release050Features(
-                        cluster, balancer, qdrantBalancer, configureRelease040Features(), release);
-        startWithData(previous, added);
-
-        Backup upgraded;
-        Backup rolledBack;
         try (ContinuousLoad load = startLoad(added, LONG_RUN_PAUSE)) {
             alerts.fireNext();
             restartAll(current, "upgrading", added, load);
             added.continueAfterUpgrade();
-            upgraded = backUp("upgraded", added);
+            backUp("upgraded", added);
             assertCanRollBackTo(release);
 
             restartAll(previous, "rolling-back", added, load);
             added.continueAfterRollback();
-            rolledBack = backUp("rolled-back", added);
+            backUp("rolled-back", added);
             sweepAndVerifyBackups();
 
             restartAll(current, "upgrading-again", added, load);
             added.continueAfterUpgrade();
             assertCanRollBackTo(release);
             finalizeUpgrade(added, load);
+            added.useNewFormats();
         }
-        Backup finalized = backUp("finalized", added);
+        backUp("finalized", added);
         sweepAndVerifyBackups();
         verifyAfterFailures(added);
         assertThat(cluster.node(0).startFrom(previous).awaitExit())
@@ -153,9 +164,15 @@ class AllFeaturesUpgradeRun {
                 .isNotZero();
 
         addToBalancers(0);
-        restore(upgraded, previous);
-        restore(rolledBack, current);
-        restore(finalized, current);
+        restore("upgraded", previous);
+        restore("rolled-back", current);
+        restore("finalized", current);
+    }
+
+    private Release050Features configureRelease050Features(String previousRelease)
+            throws IOException {
+        return new Release050Features(
+                cluster, balancer, qdrantBalancer, configureRelease040Features(), previousRelease);
     }
 
     private Release040Features configureRelease040Features() throws IOException {
@@ -349,17 +366,16 @@ class AllFeaturesUpgradeRun {
     }
 
     /** Restarts each node in turn, and creates a backup while the releases are mixed. */
-    private void restartAll(
-            Path release, String backup, Release050Features added, ContinuousLoad load)
+    private void restartAll(Path release, String backup, AddedFeatures added, ContinuousLoad load)
             throws IOException {
         for (int index = 0; index < NODES; index++) {
             restart(index, release, load);
-            added.dropAndRecreate();
-            if (index == 1) backups().run("create", Map.of("name", backup));
+            added.continueAfterRestart();
+            if (index == 1) backUp(backup, added);
         }
     }
 
-    private Backup backUp(String name, Release050Features added) throws IOException {
+    private void backUp(String name, AddedFeatures added) throws IOException {
         var checks = new ArrayList<>(added.backupChecks());
         for (NumberedRows rows : List.of(flat, graph)) {
             int count = rows.count();
@@ -372,7 +388,7 @@ class AllFeaturesUpgradeRun {
         int count = points.count();
         checks.add(() -> points.verifyFirst(count));
         backups().run("create", Map.of("name", name));
-        return new Backup(name, checks);
+        checksByBackup.put(name, checks);
     }
 
     private void sweepAndVerifyBackups() throws IOException {
@@ -382,13 +398,14 @@ class AllFeaturesUpgradeRun {
         for (String name : names) backups().run("verify", Map.of("name", name));
     }
 
-    private void restore(Backup backup, Path release) throws IOException {
-        System.out.printf("restoring the backup %s on %s%n", backup.name(), release);
+    private void restore(String backup, Path release) throws IOException {
+        System.out.printf("restoring the backup %s on %s%n", backup, release);
         cluster.close();
         FileSystemUtils.deleteRecursively(cluster.directory().resolve("data"));
-        cluster.withStore(Map.of("LYNSE_RESTORE_FROM_BACKUP", backup.name()));
+        cluster.withStore(Map.of("LYNSE_RESTORE_FROM_BACKUP", backup));
         startAll(release);
-        for (ContinuousLoad.Operation check : backup.checks()) check.run();
+        for (ContinuousLoad.Operation check : Objects.requireNonNull(checksByBackup.get(backup)))
+            check.run();
     }
 
     private BackupClient backups() {

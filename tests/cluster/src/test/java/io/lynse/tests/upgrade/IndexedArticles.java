@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -16,25 +17,29 @@ import java.util.stream.IntStream;
  * returns wrong points. Thread-safe.
  */
 final class IndexedArticles {
-    static final Map<String, ?> NATIVE_NAME =
-            Map.of("database_name", "qdrant", "collection_name", "articles");
-
-    private static final String PATH = "/collections/articles";
-
     /** A graph needs 2,048 rows, and index files need a segment of 1 MiB. */
     private static final int POINTS = 2_600;
 
     private static final String PADDING = "x".repeat(500);
 
-    /** A revision changes too few points to cause a merge, which would replace the files. */
-    private static final int REVISE_EVERY = 25;
+    /**
+     * A revision changes too few points to cause a merge, which would replace the files. After
+     * twenty revisions, the first segment still has enough points for a graph.
+     */
+    private static final int REVISE_EVERY = 100;
 
     private final RoundRobin client;
+    private final String collection;
     private int revision;
     private List<String> denseVectors = List.of("old", "new");
 
-    IndexedArticles(RoundRobin client) {
+    IndexedArticles(RoundRobin client, String collection) {
         this.client = client;
+        this.collection = collection;
+    }
+
+    Map<String, ?> nativeName() {
+        return Map.of("database_name", "qdrant", "collection_name", collection);
     }
 
     synchronized void create() throws IOException {
@@ -65,15 +70,19 @@ final class IndexedArticles {
         for (String name : denseVectors) assertThat(nearest(name, key(id, revision))).hasSize(1);
     }
 
-    /** Removes the vector of the old model, and maps the graph of the new one. */
-    synchronized void changeModel() throws IOException {
-        client.send("DELETE", PATH + "/vectors/old", Map.of(), new byte[0], 200);
-        denseVectors = List.of("new");
+    /**
+     * Removes one dense vector, and maps the graph of the other.
+     *
+     * @param removed "old" is stored as a named vector, and "new" as the main vector
+     */
+    synchronized void changeModel(String removed) throws IOException {
+        client.send("DELETE", path() + "/vectors/" + removed, Map.of(), new byte[0], 200);
+        denseVectors = denseVectors.stream().filter(name -> !name.equals(removed)).toList();
         call("PATCH", "", Map.of("hnsw_config", Map.of("on_disk", true)));
     }
 
     String status() throws IOException {
-        return client.send("GET", PATH, Map.of(), new byte[0], 200)
+        return client.send("GET", path(), Map.of(), new byte[0], 200)
                 .json()
                 .at("/result/status")
                 .asString();
@@ -84,6 +93,19 @@ final class IndexedArticles {
         int expectedRevision = revision;
         List<String> expectedVectors = denseVectors;
         return () -> verify(expectedRevision, expectedVectors);
+    }
+
+    /** Takes a snapshot, and returns a check that loads the snapshot into another collection. */
+    synchronized ContinuousLoad.Operation snapshot() throws IOException {
+        String name = call("POST", "/snapshots", Map.of()).required("name").asString();
+        var source = Map.of("location", "file:///snapshots/" + collection + "/" + name);
+        var restored = new IndexedArticles(client, collection + "-restored");
+        restored.revision = revision;
+        restored.denseVectors = denseVectors;
+        return () -> {
+            restored.call("PUT", "/snapshots/recover", source);
+            restored.currentContents().run();
+        };
     }
 
     private void verify(int revision, List<String> vectors) throws IOException {
@@ -154,7 +176,11 @@ final class IndexedArticles {
     }
 
     private JsonNode call(String method, String route, Map<String, ?> body) throws IOException {
-        return client.sendJson(method, PATH + route, body).path("result");
+        return client.sendJson(method, path() + route, body).path("result");
+    }
+
+    private String path() {
+        return "/collections/" + collection;
     }
 
     /** Keys are odd, because some even numbers share a vector. */
@@ -162,17 +188,12 @@ final class IndexedArticles {
         return 2 * (id % REVISE_EVERY < revision ? POINTS + id : id) + 1;
     }
 
-    private static Map<String, ?> point(int id, int key) {
+    private Map<String, ?> point(int id, int key) {
+        var vectors = new HashMap<String, Object>(Map.of("words", words(key)));
+        for (String name : denseVectors) vectors.put(name, vector(name, key));
         return Map.of(
                 "id", id,
-                "vector",
-                        Map.of(
-                                "old",
-                                vector("old", key),
-                                "new",
-                                vector("new", key),
-                                "words",
-                                words(key)),
+                "vector", vectors,
                 "payload", Map.of("key", key, "title", "article w" + key, "body", PADDING));
     }
 

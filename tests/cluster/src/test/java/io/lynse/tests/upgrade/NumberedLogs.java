@@ -81,6 +81,16 @@ final class NumberedLogs {
         return new NumberedLogs(client, Protocol.LOKI, "SLICED", 1, start, 50);
     }
 
+    /**
+     * Returns a stream of Loki entries that are ten minutes apart. If the upgrade has just been
+     * finalized, the first twelve or so precede the start of the long time slices.
+     */
+    static NumberedLogs aroundStartOfLongSlices(RoundRobin client) {
+        Instant start = Instant.now().plus(Duration.ofHours(22)).truncatedTo(ChronoUnit.SECONDS);
+        return new NumberedLogs(
+                client, Protocol.LOKI, "LONG_SLICED", 1, start, Duration.ofMinutes(10).toMillis());
+    }
+
     /** Ingests new events. Every event must be accepted. */
     void ingest(int count) throws IOException {
         int first = acknowledged;

@@ -50,7 +50,7 @@ final class Release050Features implements AddedFeatures {
         this.cluster = cluster;
         this.client = client;
         this.earlier = earlier;
-        articles = new IndexedArticles(qdrantClient);
+        articles = new IndexedArticles(qdrantClient, "articles");
         agent = new AgentLogs(client);
         recreated = new NumberedRows(client, "recreated", "FLAT-L2");
     }
@@ -74,7 +74,8 @@ final class Release050Features implements AddedFeatures {
     /**
      * Drops a collection and a stream, creates both again, and loads a snapshot over a collection.
      */
-    void dropAndRecreate() throws IOException {
+    @Override
+    public void continueAfterRestart() throws IOException {
         verifyGeneration();
         client.call("/drop_collection", recreated.request(Map.of()));
         recreated.forgetLatest(recreated.count());
@@ -82,24 +83,19 @@ final class Release050Features implements AddedFeatures {
         createGeneration();
     }
 
-    /** Runs when every node is upgraded, and the finalization is pending. */
-    void continueAfterUpgrade() throws IOException {
+    @Override
+    public void continueAfterUpgrade() throws IOException {
         for (Node node : cluster.nodes()) {
             eventually(
                     () ->
-                            assertThat(derivedFiles(node, "index"))
-                                    .as("the index files of " + node.name())
-                                    .isNotEmpty());
-            Path collection = derivedFiles(node, "index").getFirst().getParent();
-            eventually(
-                    () ->
-                            assertThat(derivedFiles(node, "graph"))
-                                    .anyMatch(file -> file.startsWith(collection)));
+                            assertThat(collectionsWith(node, "index"))
+                                    .as("the collections with index files on " + node.name())
+                                    .containsAnyElementsOf(collectionsWith(node, "graph")));
         }
         eventually(
                 () ->
                         assertThat(
-                                        client.call("/list_indexes", IndexedArticles.NATIVE_NAME)
+                                        client.call("/list_indexes", articles.nativeName())
                                                 .required("indexes"))
                                 .as("the graphs, and the field, text and sparse indexes")
                                 .filteredOn(index -> index.required("indexed_rows").asLong() > 0)
@@ -112,10 +108,9 @@ final class Release050Features implements AddedFeatures {
                 "/build_index", Map.of("index_mode", "HNSW-L2", "params", Map.of("on_disk", true)));
     }
 
-    /**
-     * Runs when every node is rolled back. Release 0.5.0 must keep no file that it cannot update.
-     */
-    void continueAfterRollback() throws IOException {
+    /** Release 0.5.0 must keep no file that it cannot update. */
+    @Override
+    public void continueAfterRollback() throws IOException {
         reviseArticles();
         if (!fromRelease050) return;
         for (Node node : cluster.nodes()) assertThat(derivedFiles(node, "(index|graph)")).isEmpty();
@@ -124,16 +119,16 @@ final class Release050Features implements AddedFeatures {
     @Override
     public void continueAfterFinalization() throws IOException {
         agent.skipToLabelRouting();
-        client.call("/erase", IndexedArticles.NATIVE_NAME);
+        client.call("/erase", articles.nativeName());
         earlier.continueAfterFinalization();
-        dropAndRecreate();
-        articles.changeModel();
+        continueAfterRestart();
+        articles.changeModel("old");
         eventually(() -> assertThat(articles.status()).isEqualTo("green"));
         // The backups keep the earlier revisions.
         eventually(
                 () ->
                         assertThat(
-                                        client.call("/erasure_status", IndexedArticles.NATIVE_NAME)
+                                        client.call("/erasure_status", articles.nativeName())
                                                 .path("state")
                                                 .asString())
                                 .isEqualTo("copies_remain"));
@@ -147,8 +142,8 @@ final class Release050Features implements AddedFeatures {
         verifyGeneration();
     }
 
-    /** Returns the checks that a backup must pass if it begins after this call. */
-    List<Operation> backupChecks() {
+    @Override
+    public List<Operation> backupChecks() {
         int pushes = agent.count();
         int rows = recreated.count();
         return List.of(
@@ -188,9 +183,13 @@ final class Release050Features implements AddedFeatures {
         ApiResponse refusal =
                 cluster.node(0)
                         .api()
-                        .post(route, RequestBodies.merge(IndexedArticles.NATIVE_NAME, arguments));
+                        .post(route, RequestBodies.merge(articles.nativeName(), arguments));
         assertThat(refusal.status()).as(refusal::text).isEqualTo(409);
         assertThat(refusal.error()).contains("finalize-upgrade");
+    }
+
+    private List<Path> collectionsWith(Node node, String extension) {
+        return derivedFiles(node, extension).stream().map(Path::getParent).toList();
     }
 
     /** The names of a collection's files begin with their segment, unlike those of log streams. */

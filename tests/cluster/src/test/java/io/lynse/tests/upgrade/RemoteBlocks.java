@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -54,13 +53,25 @@ final class RemoteBlocks {
         return restorePoints(store).anyMatch(StoredManifest::compressed);
     }
 
+    static boolean hasBlockLists(Path store) {
+        return restorePoints(store).anyMatch(manifest -> !manifest.blockLists().isEmpty());
+    }
+
+    /** Returns the streams that have a block with a summary in a restore point. */
+    static List<String> summarizedStreams(Path store) {
+        return restorePoints(store)
+                .flatMap(manifest -> manifest.blocks().stream())
+                .filter(block -> block.eventSegments().size() < block.segments().size())
+                .map(StoredManifest.ManifestBlock::stream)
+                .distinct()
+                .toList();
+    }
+
     private static Stream<StoredManifest> restorePoints(Path store) {
         var reader = new BucketReader(new DirectoryObjectStore(store));
-        return reader
-                .latestState(reader.clusterIds().getFirst(), Instant.now())
-                .orElseThrow()
-                .manifests()
-                .stream();
+        String cluster = reader.clusterIds().getFirst();
+        return reader.groups(cluster).stream()
+                .flatMap(group -> reader.restorePoint(cluster, group).stream());
     }
 
     static List<Path> files(Path directory, Predicate<String> selected) {
