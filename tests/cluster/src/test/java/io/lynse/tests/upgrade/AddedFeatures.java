@@ -27,7 +27,7 @@ interface AddedFeatures {
     /** Continues the work that the previous release has begun. The load is still running. */
     default void continueAfterFinalization() throws IOException {}
 
-    /** Writes data that only the finalized cluster accepts. Its log blocks may stay local. */
+    /** Writes data that only the finalized cluster accepts. The load is still running. */
     default void useNewFormats() throws IOException {}
 
     /** Returns the checks that a backup must pass if it begins after this call. */

@@ -119,16 +119,19 @@ class AllFeaturesUpgradeRun {
     @Test
     void fromRelease060() throws IOException {
         Path previous = installation("0.6.0");
+        var newFormats = new Release070Formats(cluster, store, balancer);
         var added =
                 new Release060Features(
                         cluster,
-                        store,
                         balancer,
                         qdrantBalancer,
-                        configureRelease050Features("0.6.0"));
+                        configureRelease050Features("0.6.0"),
+                        newFormats);
         startWithData(previous, added);
         backUp("original", added);
         upgradeAndRollBack("0.6.0", added);
+        // The cluster now runs on the restored backup of the finalized cluster.
+        newFormats.exceedOriginalStreamLimit();
 
         restore("upgrading", previous);
         for (String backup : List.of("original", "rolling-back", "upgrading-again"))

@@ -11,7 +11,6 @@ import io.lynse.testkit.process.Node;
 import io.lynse.tests.upgrade.ContinuousLoad.Operation;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,16 +36,16 @@ final class Release060Features implements AddedFeatures {
 
     Release060Features(
             EqualCluster cluster,
-            Path store,
             RoundRobin client,
             RoundRobin qdrantClient,
-            Release050Features earlier) {
+            Release050Features earlier,
+            Release070Formats newFormats) {
         this.cluster = cluster;
         this.client = client;
         this.earlier = earlier;
         migrated = new IndexedArticles(qdrantClient, "migrated");
         models = new ChangingModels(client);
-        newFormats = new Release070Formats(cluster, store, client);
+        this.newFormats = newFormats;
     }
 
     @Override

@@ -66,7 +66,6 @@ final class Release070Formats {
 
         NumberedLogs sliced = NumberedLogs.aroundStartOfLongSlices(client);
         sliced.ingest(SLICED_ENTRIES);
-        createTeamStreams();
         check = () -> verify(sliced);
     }
 
@@ -75,14 +74,20 @@ final class Release070Formats {
         return check;
     }
 
-    /** The events have one host and one request, so one shard group receives all streams. */
-    private void createTeamStreams() throws IOException {
+    /**
+     * Creates all streams in one shard group. Call it after every check of a repeated push, because
+     * Loki entries are no longer spread once a group has 500 streams.
+     */
+    void exceedOriginalStreamLimit() throws IOException {
         String events =
                 IntStream.range(0, TEAMS)
                         .mapToObj("{\"index\":\"team-%1$d\",\"event\":\"team=%1$d\"}"::formatted)
                         .collect(Collectors.joining("\n"));
         JsonNode response = client.send("/api/v1/ingest", Map.of(), events.getBytes(UTF_8)).json();
         assertThat(response.at("/data/accepted").asInt()).isEqualTo(TEAMS);
+        assertThat(query("index=team-* | stats count, sum(team)").at("/rows/0"))
+                .map(JsonNode::asInt)
+                .isEqualTo(List.of(TEAMS, IntStream.range(0, TEAMS).sum()));
     }
 
     private void verify(NumberedLogs sliced) throws IOException {
@@ -94,10 +99,6 @@ final class Release070Formats {
                 .filteredOn(stream -> stream.path("name").asString().equals(TRACES))
                 .map(stream -> stream.path(RATE).asLong(0))
                 .containsExactly(2L << 20);
-
-        assertThat(query("index=team-* | stats count, sum(team)").at("/rows/0"))
-                .map(JsonNode::asInt)
-                .isEqualTo(List.of(TEAMS, IntStream.range(0, TEAMS).sum()));
 
         for (Node node : cluster.nodes()) {
             Path cache = node.dataDirectory().resolve("cluster_state.cache.json");
