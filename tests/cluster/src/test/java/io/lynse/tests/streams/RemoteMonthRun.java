@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lynse.bench.workload.DirectoryS3;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
@@ -56,7 +57,7 @@ class RemoteMonthRun {
     @Test
     void tenPanelsRunBesideIngest(@TempDir Path temporary) throws Exception {
         Path bucket = temporary.resolve("store");
-        try (var s3 = new DirectoryS3(bucket);
+        try (var s3 = new DirectoryS3(bucket, Duration.ZERO);
                 Node node =
                         Node.shard(
                                         "a",
@@ -99,7 +100,11 @@ class RemoteMonthRun {
             }
             report(
                     "%s GETs, %s events ingested, %s MiB resident, %s of CPU"
-                            .formatted(s3.gets, sent, node.residentBytes() >> 20, node.cpuTime()));
+                            .formatted(
+                                    s3.takeReads().gets(),
+                                    sent,
+                                    node.residentBytes() >> 20,
+                                    node.cpuTime()));
             assertThat(live.count()).isEqualTo(sent.get());
 
             RemoteMonth.writeAndUpload(api);

@@ -154,6 +154,7 @@ record Layout(String root) {
                     Map.entry(
                             "bench",
                             Set.of(
+                                    "objectstore",
                                     "storage",
                                     "engine",
                                     "events",
