@@ -7,7 +7,6 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +28,7 @@ public final class AgentsBenchCommand extends WorkloadCommand {
     private static final int ROUNDS = 15;
     private static final int SETTLE_SECONDS = 20;
     private static final int LOW_RATE_SECONDS = 60;
-    private static final long SOURCE_BYTES_MAX = 16 << 20;
+    private static final long SPAN_SECONDS = 6 * 3_600;
 
     /** VictoriaLogs acknowledges lines before they are searchable. */
     private static final int PEER_SETTLE_SECONDS_MIN = 3;
@@ -61,25 +60,19 @@ public final class AgentsBenchCommand extends WorkloadCommand {
 
     @Override
     void validate() {
-        require(
-                lines > 0 && lines % PodLogs.PUSH_LINES == 0,
-                "--lines must be a positive multiple of " + PodLogs.PUSH_LINES);
-        for (Path file : files)
-            require(Files.isRegularFile(file), "--logs " + file + " is not a file");
-        require(
-                files.stream().mapToLong(file -> file.toFile().length()).sum() <= SOURCE_BYTES_MAX,
-                "--logs must have at most 16 MiB in total; a few thousand lines per file are"
-                        + " enough");
+        PodLogs.validate(files, lines);
     }
 
     @Override
     void measure(WorkloadRun run) throws IOException, InterruptedException {
         run.log("encoding the requests for " + lines + " lines");
         long end = Instant.now().truncatedTo(ChronoUnit.HOURS).getEpochSecond();
-        long start = end - PodLogs.SPAN_SECONDS;
-        var logs = new PodLogs(files, lines, start, seed);
+        long start = end - SPAN_SECONDS;
+        var logs = new PodLogs(files, lines, evenlyFrom(start), seed);
         List<ByteBuffer> pushes =
-                run.store(Stream.generate(logs::nextPush).limit(lines / PodLogs.PUSH_LINES));
+                run.store(
+                        Stream.generate(() -> logs.nextPush(_ -> {}))
+                                .limit(lines / PodLogs.PUSH_LINES));
         List<List<PodLogs.LogQuery>> rounds =
                 IntStream.range(0, ROUNDS).mapToObj(logs::queries).toList();
         var tenant = new LogTenant(run);
@@ -109,6 +102,18 @@ public final class AgentsBenchCommand extends WorkloadCommand {
                                 .put("raw_mib", (double) logs.characters() / (1 << 20)))
                 .print();
         if (run.startsServers()) measureLowRate(run, tenant, logs);
+    }
+
+    private PodLogs.Timeline evenlyFrom(long startSeconds) {
+        return new PodLogs.Timeline(
+                line ->
+                        startSeconds * PodLogs.NANOS_PER_SECOND
+                                + (long)
+                                        ((line + 1.0)
+                                                / lines
+                                                * (SPAN_SECONDS - 1)
+                                                * PodLogs.NANOS_PER_SECOND),
+                Long.MIN_VALUE);
     }
 
     /** Measures the fixed cost of servers that receive one small push per second. */

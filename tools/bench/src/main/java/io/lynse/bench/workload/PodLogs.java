@@ -12,6 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,13 +29,14 @@ final class PodLogs {
     static final int PUSH_LINES = 200;
     static final int AGENTS = 50;
     static final int LINE_LIMIT = 1_000;
-    static final long SPAN_SECONDS = 6 * 3_600;
+    static final int STREAM_LINES = 10;
+    static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private static final int APPLICATIONS = 40;
     private static final int NAMESPACE_APPLICATIONS = 4;
-    private static final int STREAM_LINES = 10;
     private static final int KEPT_TRACE_IDS = 20;
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final String REPLACED_SUFFIX = "-old";
+    private static final long SOURCE_BYTES_MAX = 16 << 20;
 
     /** Matches the last three digits of a number with five or more. */
     private static final Pattern VARIABLE_DIGITS = Pattern.compile("(?<=\\d\\d)\\d{3}(?!\\d)");
@@ -48,8 +51,57 @@ final class PodLogs {
         }
     }
 
+    /**
+     * The times of the lines.
+     *
+     * @param nanos maps the number of a line, from 0, to its Unix time in nanoseconds
+     * @param rolloutNanos before this time, the pods of the last application have other names
+     */
+    record Timeline(IntToLongFunction nanos, long rolloutNanos) {}
+
+    record Pod(String namespace, String application, String name, String node) {
+        private static Pod of(int pod, String nameSuffix) {
+            int application = pod / AGENTS;
+            return new Pod(
+                    "team" + application / NAMESPACE_APPLICATIONS,
+                    "app" + application,
+                    String.format(Locale.ROOT, "app%d-%04d%s", application, pod, nameSuffix),
+                    "node" + pod % AGENTS);
+        }
+
+        boolean isReplaced() {
+            return name.endsWith(REPLACED_SUFFIX);
+        }
+
+        private String streamPrefix() {
+            return "{\"stream\":{\"namespace\":\""
+                    + namespace
+                    + "\",\"app\":\""
+                    + application
+                    + "\",\"pod\":\""
+                    + name
+                    + "\",\"node\":\""
+                    + node
+                    + "\"},\"values\":[";
+        }
+    }
+
+    /**
+     * The ten lines of one pod in a push. The last line ends with the trace id.
+     *
+     * @param nanos the time of the first line
+     * @param failures the number of lines that contain "fail" in any letter case
+     * @param bytes the size of the lines in UTF-8
+     */
+    record Burst(Pod pod, long nanos, long traceId, int failures, int bytes) {
+        String traceText() {
+            return HexFormat.of().toHexDigits(traceId);
+        }
+    }
+
     /** A source line, as the JSON-escaped parts between its variable digits. */
-    private record Template(List<String> parts, int length, boolean hasFail, boolean hasSegfault) {
+    private record Template(
+            List<String> parts, int length, int bytes, boolean hasFail, boolean hasSegfault) {
         static Template of(String line) {
             List<String> parts =
                     Stream.of(VARIABLE_DIGITS.split(line, -1))
@@ -59,17 +111,22 @@ final class PodLogs {
             return new Template(
                     parts,
                     line.length(),
+                    line.getBytes(StandardCharsets.UTF_8).length,
                     line.toLowerCase(Locale.ROOT).contains("fail"),
                     line.contains("segfault"));
         }
     }
 
     private final List<List<Template>> sources = new ArrayList<>();
-    private final List<String> streamPrefixes =
-            IntStream.range(0, APPLICATIONS * AGENTS).mapToObj(PodLogs::streamPrefix).toList();
+    private final List<Pod> pods =
+            IntStream.range(0, APPLICATIONS * AGENTS).mapToObj(pod -> Pod.of(pod, "")).toList();
+    private final List<Pod> replacedPods =
+            IntStream.range((APPLICATIONS - 1) * AGENTS, APPLICATIONS * AGENTS)
+                    .mapToObj(pod -> Pod.of(pod, REPLACED_SUFFIX))
+                    .toList();
     private final SplittableRandom random;
     private final int lines;
-    private final long startSeconds;
+    private final Timeline timeline;
     private final int[] linesByPod = new int[APPLICATIONS * AGENTS];
     private final int[] failuresByNamespace = new int[APPLICATIONS / NAMESPACE_APPLICATIONS];
     private final int[] segfaultsByApplication = new int[APPLICATIONS];
@@ -77,9 +134,9 @@ final class PodLogs {
     private int generated;
     private long characters;
 
-    PodLogs(List<Path> files, int lines, long startSeconds, long seed) throws IOException {
+    PodLogs(List<Path> files, int lines, Timeline timeline, long seed) throws IOException {
         this.lines = lines;
-        this.startSeconds = startSeconds;
+        this.timeline = timeline;
         random = new SplittableRandom(seed);
         // The order in which a shell expands a pattern depends on the locale.
         for (Path file : files.stream().sorted().toList()) {
@@ -95,11 +152,25 @@ final class PodLogs {
         }
     }
 
+    /** Throws {@link IllegalArgumentException} if {@code --logs} or {@code --lines} is invalid. */
+    static void validate(List<Path> files, int lines) {
+        WorkloadCommand.require(
+                lines > 0 && lines % PUSH_LINES == 0,
+                "--lines must be a positive multiple of " + PUSH_LINES);
+        for (Path file : files)
+            WorkloadCommand.require(Files.isRegularFile(file), "--logs " + file + " is not a file");
+        WorkloadCommand.require(
+                files.stream().mapToLong(file -> file.toFile().length()).sum() <= SOURCE_BYTES_MAX,
+                "--logs must have at most 16 MiB in total; a few thousand lines per file are"
+                        + " enough");
+    }
+
     long characters() {
         return characters;
     }
 
-    byte[] nextPush() {
+    /** Returns the body of the next push, and passes its bursts to the listener. */
+    byte[] nextPush(Consumer<Burst> listener) {
         int agent = generated / PUSH_LINES % AGENTS;
         int[] applications = RandomRotation.permutation(APPLICATIONS, random);
         var json = new StringBuilder(1 << 16).append("{\"streams\":[");
@@ -107,10 +178,8 @@ final class PodLogs {
             int pod = applications[stream] * AGENTS + agent;
             List<Template> source = sources.get(applications[stream] % sources.size());
             int first = random.nextInt(source.size() - STREAM_LINES);
-            json.append(stream == 0 ? "" : ",").append(streamPrefixes.get(pod));
-            for (int i = 0; i < STREAM_LINES; i++)
-                appendEntry(json.append(i == 0 ? "" : ","), pod, source.get(first + i));
-            json.append("]}");
+            if (stream > 0) json.append(',');
+            listener.accept(appendBurst(json, pod, source.subList(first, first + STREAM_LINES)));
         }
         return json.append("]}").toString().getBytes(StandardCharsets.UTF_8);
     }
@@ -122,7 +191,7 @@ final class PodLogs {
                         pod ->
                                 "%s[\"%s\",\"still running\"]]}"
                                         .formatted(
-                                                streamPrefixes.get(pod),
+                                                pods.get(pod).streamPrefix(),
                                                 epochSeconds * NANOS_PER_SECOND + pod))
                 .collect(Collectors.joining(",", "{\"streams\":[", "]}"))
                 .getBytes(StandardCharsets.UTF_8);
@@ -132,7 +201,7 @@ final class PodLogs {
     List<LogQuery> queries(int round) {
         int pod = round * 131;
         int team = round % failuresByNamespace.length;
-        String ofPod = "{pod=\"" + podName(pod) + "\"}";
+        String ofPod = "{pod=\"" + pods.get(pod).name() + "\"}";
         String ofApplication = "{app=\"app" + round + "\"}";
         String ofTeam = "{namespace=\"team" + team + "\"}";
         String all = "{namespace=~\".+\"}";
@@ -171,44 +240,43 @@ final class PodLogs {
                         lines));
     }
 
-    private void appendEntry(StringBuilder json, int pod, Template line) {
-        generated++;
-        long offsetNanos =
-                (long) ((double) generated / lines * (SPAN_SECONDS - 1) * NANOS_PER_SECOND);
-        json.append("[\"")
-                .append(startSeconds * NANOS_PER_SECOND + offsetNanos)
-                .append("\",\"")
-                .append(line.parts().getFirst());
+    private Burst appendBurst(StringBuilder json, int pod, List<Template> templates) {
+        long nanos = timeline.nanos().applyAsLong(generated);
+        int application = pod / AGENTS;
+        Pod labels =
+                application == APPLICATIONS - 1 && nanos < timeline.rolloutNanos()
+                        ? replacedPods.get(pod % AGENTS)
+                        : pods.get(pod);
+        json.append(labels.streamPrefix());
+        int failures = 0;
+        int bytes = 0;
+        for (int i = 0; i < STREAM_LINES; i++) {
+            Template line = templates.get(i);
+            json.append(i == 0 ? "[\"" : "\"],[\"")
+                    .append(timeline.nanos().applyAsLong(generated++))
+                    .append("\",\"");
+            appendText(json, line);
+            characters += line.length();
+            bytes += line.bytes();
+            if (line.hasFail()) failures++;
+            if (line.hasSegfault()) segfaultsByApplication[application]++;
+        }
+        long traceId = random.nextLong();
+        String id = HexFormat.of().toHexDigits(traceId);
+        String trace = " trace=" + id;
+        json.append(trace).append("\"]]}");
+        if (generated % (lines / KEPT_TRACE_IDS) == 0) traceIds.add(id);
+        characters += trace.length();
+        linesByPod[pod] += STREAM_LINES;
+        failuresByNamespace[application / NAMESPACE_APPLICATIONS] += failures;
+        return new Burst(labels, nanos, traceId, failures, bytes + trace.length());
+    }
+
+    private void appendText(StringBuilder json, Template line) {
+        json.append(line.parts().getFirst());
         for (int part = 1; part < line.parts().size(); part++) {
             for (int digit = 0; digit < 3; digit++) json.append((char) ('0' + random.nextInt(10)));
             json.append(line.parts().get(part));
         }
-        int end = json.length();
-        if (generated % STREAM_LINES == 0) {
-            String id = HexFormat.of().toHexDigits(random.nextLong());
-            json.append(" trace=").append(id);
-            if (generated % (lines / KEPT_TRACE_IDS) == 0) traceIds.add(id);
-        }
-        characters += line.length() + json.length() - end;
-        json.append("\"]");
-        linesByPod[pod]++;
-        if (line.hasFail()) failuresByNamespace[pod / AGENTS / NAMESPACE_APPLICATIONS]++;
-        if (line.hasSegfault()) segfaultsByApplication[pod / AGENTS]++;
-    }
-
-    private static String podName(int pod) {
-        return String.format(Locale.ROOT, "app%d-%04d", pod / AGENTS, pod);
-    }
-
-    private static String streamPrefix(int pod) {
-        int application = pod / AGENTS;
-        String labels =
-                "\"namespace\":\"team%s\",\"app\":\"app%s\",\"pod\":\"%s\",\"node\":\"node%s\""
-                        .formatted(
-                                application / NAMESPACE_APPLICATIONS,
-                                application,
-                                podName(pod),
-                                pod % AGENTS);
-        return "{\"stream\":{" + labels + "},\"values\":[";
     }
 }
