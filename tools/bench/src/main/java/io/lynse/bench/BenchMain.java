@@ -3,6 +3,8 @@ package io.lynse.bench;
 import io.lynse.bench.cluster.ClusterBenchCommand;
 import io.lynse.bench.workload.AgentsBenchCommand;
 import io.lynse.bench.workload.ApplicationBenchCommand;
+import io.lynse.bench.workload.CollectionsBenchCommand;
+import io.lynse.bench.workload.MonthBenchCommand;
 import io.lynse.bench.workload.VectorsBenchCommand;
 
 import org.jspecify.annotations.Nullable;
@@ -23,10 +25,12 @@ import picocli.CommandLine.Spec;
             AgentsBenchCommand.class,
             ApplicationBenchCommand.class,
             ClusterBenchCommand.class,
+            CollectionsBenchCommand.class,
             EngineBench.class,
             FiltersBenchCommand.class,
             IndexesBenchCommand.class,
             LogsBenchCommand.class,
+            MonthBenchCommand.class,
             PatternsBench.class,
             SearchBenchCommand.class,
             TextBench.class,

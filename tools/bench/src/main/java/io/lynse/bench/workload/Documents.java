@@ -267,7 +267,7 @@ final class Documents {
         return WORD.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group);
     }
 
-    private static List<String> descriptions(List<String> objects) {
+    static List<String> descriptions(List<String> objects) {
         return objects.stream()
                 .map(json -> JsonMapper.shared().readTree(json).path("description").asString(""))
                 .toList();

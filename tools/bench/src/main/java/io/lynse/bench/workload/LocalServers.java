@@ -11,17 +11,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
-/**
- * New servers with default settings on loopback. A size that this system does not report is NaN.
- */
+/** New servers on loopback. A size that this system does not report is NaN or empty. */
 final class LocalServers implements AutoCloseable {
 
     private static final double KIB_PER_MIB = 1024;
+
+    private static final String HEALTHY = "/api/v1/cluster/health?wait_for=healthy";
 
     private enum Port {
         HTTP,
@@ -56,13 +58,17 @@ final class LocalServers implements AutoCloseable {
     }
 
     /**
-     * Starts the nodes, and returns the seconds until all are ready. Only Lynse has a heap size.
+     * Starts the nodes that are not running, and returns the seconds until all are ready.
+     *
+     * @param heap applies only to Lynse
+     * @param variables Lynse's settings that differ from the defaults
      */
-    double start(@Nullable String heap) throws IOException, InterruptedException {
+    double start(@Nullable String heap, Map<String, String> variables)
+            throws IOException, InterruptedException {
         boolean bootstrap = product == Product.QDRANT && !Files.exists(home(0));
         long begin = System.nanoTime();
-        for (int node = 0; node < nodes; node++) {
-            launch(node, heap);
+        for (int node = processes.size(); node < nodes; node++) {
+            launch(node, heap, variables);
             // Qdrant's peers join one at a time. After a restart, they need a quorum to become
             // ready.
             if (bootstrap) awaitReady(node);
@@ -74,6 +80,19 @@ final class LocalServers implements AutoCloseable {
     void stop() throws IOException, InterruptedException {
         for (ServerProcess process : processes) process.shutDown();
         processes.clear();
+    }
+
+    /** Waits until every Lynse node reports that all replicas are in sync. */
+    void awaitHealthy() throws IOException, InterruptedException {
+        if (product != Product.LYNSE) return;
+        for (int node = 0; node < nodes; node++)
+            processes.get(node).awaitReady(port(Port.HTTP, node), HEALTHY);
+    }
+
+    /** Ends the last node with SIGKILL. */
+    synchronized void killLast() throws IOException {
+        requireAlive();
+        processes.removeLast().close();
     }
 
     void requireAlive() throws IOException {
@@ -102,6 +121,43 @@ final class LocalServers implements AutoCloseable {
             bytes += used.isPresent() ? used.getAsLong() : Double.NaN;
         }
         return bytes / (1 << 20);
+    }
+
+    /** Returns the highest number of memory mappings of one node. */
+    OptionalLong mappingsMax() throws IOException {
+        return highestCount("maps", Files::lines);
+    }
+
+    /** Returns the highest number of file descriptors of one node. */
+    OptionalLong openFilesMax() throws IOException {
+        return highestCount("fd", Files::list);
+    }
+
+    private interface Entries {
+        Stream<?> open(Path path) throws IOException;
+    }
+
+    private OptionalLong highestCount(String procFile, Entries entries) throws IOException {
+        long highest = 0;
+        for (long pid : pids()) {
+            Path path = Path.of("/proc/" + pid, procFile);
+            if (!Files.exists(path)) return OptionalLong.empty();
+            try (Stream<?> all = entries.open(path)) {
+                highest = Math.max(highest, all.count());
+            }
+        }
+        return OptionalLong.of(highest);
+    }
+
+    /** Returns the number of data files of all nodes. Unlike a walk, find tolerates deletions. */
+    long files() throws IOException {
+        long files = 0;
+        for (int node = 0; node < nodes; node++)
+            files +=
+                    execute("find", home(node).resolve("data").toString(), "-type", "f")
+                            .lines()
+                            .count();
+        return files;
     }
 
     /**
@@ -138,12 +194,13 @@ final class LocalServers implements AutoCloseable {
         processes.forEach(ServerProcess::close);
     }
 
-    private synchronized void launch(int node, @Nullable String heap) throws IOException {
+    private synchronized void launch(int node, @Nullable String heap, Map<String, String> variables)
+            throws IOException {
         if (closed) throw new IOException("the benchmark was stopped");
         Files.createDirectories(home(node));
         processes.add(
                 switch (product) {
-                    case LYNSE -> launchLynse(node, heap);
+                    case LYNSE -> launchLynse(node, heap, variables);
                     case QDRANT -> launchQdrant(node);
                     case VICTORIALOGS ->
                             new ServerProcess(
@@ -156,7 +213,8 @@ final class LocalServers implements AutoCloseable {
                 });
     }
 
-    private ServerProcess launchLynse(int node, @Nullable String heap) throws IOException {
+    private ServerProcess launchLynse(
+            int node, @Nullable String heap, Map<String, String> variables) throws IOException {
         var settings = new ArrayList<String>();
         settings.add("listen: '127.0.0.1:%s'".formatted(port(Port.HTTP, node)));
         settings.add("data_dir: data");
@@ -167,10 +225,10 @@ final class LocalServers implements AutoCloseable {
         if (nodes > 1) settings.add(ServerProcess.clusterBlock(node, ports(Port.CLUSTER)));
         Files.write(home(node).resolve("node.yaml"), settings);
         String options = System.getenv().getOrDefault("LYNSE_JAVA_OPTS", "");
+        var environment = new HashMap<>(variables);
+        if (heap != null) environment.put("LYNSE_JAVA_OPTS", options + " -Xmx" + heap);
         return new ServerProcess(
-                List.of(program, "server", "--config", "node.yaml"),
-                home(node),
-                heap == null ? Map.of() : Map.of("LYNSE_JAVA_OPTS", options + " -Xmx" + heap));
+                List.of(program, "server", "--config", "node.yaml"), home(node), environment);
     }
 
     private ServerProcess launchQdrant(int node) throws IOException {

@@ -46,7 +46,7 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/** The collection of a run, behind Qdrant's gRPC API. */
+/** A collection of a run, behind Qdrant's gRPC API. */
 final class QdrantCollection {
 
     static final int HITS = 10;
@@ -63,6 +63,9 @@ final class QdrantCollection {
                                     .setRescore(true)
                                     .setOversampling(2))
                     .build();
+    static final Requests.Verifier COMPLETED =
+            (_, response) ->
+                    requireCompleted(PointsOperationResponse.parseFrom(response).getResult());
 
     private static final double RECALL_MIN = 0.8;
     private static final int ENCODING_BATCH = 32;
@@ -70,13 +73,19 @@ final class QdrantCollection {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final WorkloadRun run;
+    private final String name;
 
     QdrantCollection(WorkloadRun run) {
+        this(run, run.dataName());
+    }
+
+    QdrantCollection(WorkloadRun run, String name) {
         this.run = run;
+        this.name = name;
     }
 
     String name() {
-        return run.dataName();
+        return name;
     }
 
     static DenseVector dense(float[] vector) {
@@ -120,6 +129,17 @@ final class QdrantCollection {
             IntFunction<MessageLite.Builder> request,
             Requests.Verifier verifier)
             throws IOException {
+        return prepare(run, "Points/" + method, count, request, verifier);
+    }
+
+    /** Encodes the requests for a method such as {@code Collections/Create}, on all cores. */
+    static Requests prepare(
+            WorkloadRun run,
+            String method,
+            int count,
+            IntFunction<MessageLite.Builder> request,
+            Requests.Verifier verifier)
+            throws IOException {
         List<ByteBuffer> messages =
                 run.store(
                         IntStream.range(0, count)
@@ -128,7 +148,7 @@ final class QdrantCollection {
                                 .flatMap(batch -> encode(batch, request).stream()));
         return new Requests(
                 count,
-                target -> new GrpcConnection(target, "qdrant.Points/" + method, messages),
+                target -> new GrpcConnection(target, "qdrant." + method, messages),
                 verifier);
     }
 
@@ -151,15 +171,22 @@ final class QdrantCollection {
                             i++) upsert.addPoints(point.apply(i));
                     return upsert;
                 },
-                (_, response) ->
-                        requireCompleted(PointsOperationResponse.parseFrom(response).getResult()));
+                COMPLETED);
+    }
+
+    void create(CreateCollection.Builder definition) throws IOException {
+        call("Collections/Create", creation(definition));
+        run.deleteAtEnd(
+                single(
+                        "Collections/Delete",
+                        DeleteCollection.newBuilder().setCollectionName(name())));
     }
 
     /**
-     * Creates the collection. Qdrant gets a replica on every node, and acknowledges after all of
-     * them.
+     * Completes the request that creates the collection. Qdrant gets a replica on every node, and
+     * acknowledges after all of them.
      */
-    void create(CreateCollection.Builder definition) throws IOException {
+    CreateCollection.Builder creation(CreateCollection.Builder definition) {
         if (run.settings().product() == Product.QDRANT) {
             int nodes = run.settings().nodes();
             definition
@@ -167,23 +194,22 @@ final class QdrantCollection {
                     .setReplicationFactor(nodes)
                     .setWriteConsistencyFactor(nodes);
         }
-        call("Collections/Create", definition.setCollectionName(name()));
-        run.deleteAtEnd(
-                single(
-                        "Collections/Delete",
-                        DeleteCollection.newBuilder().setCollectionName(name())));
+        return definition.setCollectionName(name());
     }
 
     void createIndex(String field, FieldType type, PayloadIndexParams.@Nullable Builder parameters)
             throws IOException {
-        var request =
-                CreateFieldIndexCollection.newBuilder()
-                        .setCollectionName(name())
-                        .setWait(true)
-                        .setFieldName(field)
-                        .setFieldType(type);
+        CreateFieldIndexCollection.Builder request = indexCreation(field, type);
         if (parameters != null) request.setFieldIndexParams(parameters);
         call("Points/CreateFieldIndex", request);
+    }
+
+    CreateFieldIndexCollection.Builder indexCreation(String field, FieldType type) {
+        return CreateFieldIndexCollection.newBuilder()
+                .setCollectionName(name())
+                .setWait(true)
+                .setFieldName(field)
+                .setFieldType(type);
     }
 
     /** Waits until every server's description of the collection meets the condition. */

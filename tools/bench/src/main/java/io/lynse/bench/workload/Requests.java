@@ -3,6 +3,7 @@ package io.lynse.bench.workload;
 import io.lynse.bench.cluster.LoadTarget;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -26,9 +27,41 @@ record Requests(int count, Function<LoadTarget, Connection> connector, Verifier 
         void close();
     }
 
+    private record Sequence(List<Connection> steps) implements Connection {
+        @Override
+        public void send(int request) throws IOException {
+            for (Connection step : steps) step.send(request);
+        }
+
+        @Override
+        public byte[] response() {
+            return steps.getLast().response();
+        }
+
+        @Override
+        public void close() {
+            steps.forEach(Connection::close);
+        }
+    }
+
     interface Verifier {
         /** Throws {@link WrongAnswerException} if the response is wrong. */
         void verify(int request, byte[] response) throws IOException;
+    }
+
+    /**
+     * Returns requests that each consist of the steps' requests with the same number. Only the
+     * response of the last step is verified.
+     */
+    static Requests inSequence(List<Requests> steps) {
+        return new Requests(
+                steps.getLast().count(),
+                target ->
+                        new Sequence(
+                                steps.stream()
+                                        .map(step -> step.connector().apply(target))
+                                        .toList()),
+                steps.getLast().verifier());
     }
 
     /** Sends the first request over a new connection, and returns the response. */

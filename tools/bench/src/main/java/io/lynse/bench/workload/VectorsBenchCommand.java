@@ -1,6 +1,5 @@
 package io.lynse.bench.workload;
 
-import io.lynse.bench.cluster.CpuMeter;
 import io.lynse.bench.cluster.FlagRange;
 import io.lynse.bench.cluster.ScaledDataSet;
 import io.qdrant.client.ConditionFactory;
@@ -122,14 +121,7 @@ public final class VectorsBenchCommand extends WorkloadCommand {
         collection.verifyCount((long) data.rows() + measureWrites(run, requests.writes()));
         if (!run.startsServers()) return;
         collection.await(info -> isIndexed(info, data.rows()));
-        run.pause(30);
-        CpuMeter cpu = run.cpuMeter();
-        run.pause(10);
-        run.withSizes(
-                        run.report()
-                                .row("idle")
-                                .put("cpu_percent", 100 * run.serverSeconds(cpu) / run.scaled(10)))
-                .print();
+        run.idle(30, 10).print();
     }
 
     /** Returns the number of new rows. Every window starts with the same id. */

@@ -34,6 +34,9 @@ abstract class WorkloadCommand implements Callable<Integer> {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
+    /** The heap of a node with the default resources of the Helm chart. */
+    private static final String CHART_HEAP = "1536m";
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli injects it
     private CommandSpec spec;
@@ -49,7 +52,8 @@ abstract class WorkloadCommand implements Callable<Integer> {
             names = "--server",
             paramLabel = "NAME",
             description =
-                    "lynse (default), or the peer: victorialogs for agents, and otherwise qdrant")
+                    "lynse (default), or the peer: victorialogs for agents, none for month, and"
+                        + " otherwise qdrant")
     private Product product = Product.LYNSE;
 
     @Option(
@@ -58,7 +62,8 @@ abstract class WorkloadCommand implements Callable<Integer> {
             split = ",",
             description =
                     "running servers, used in turn: the HTTP port for agents, and otherwise the"
-                            + " gRPC port of Qdrant's API; default: start new servers on loopback")
+                        + " gRPC port of Qdrant's API; not for month and collections; default:"
+                        + " start new servers on loopback")
     private List<URI> urls = new ArrayList<>();
 
     @Option(
@@ -94,7 +99,8 @@ abstract class WorkloadCommand implements Callable<Integer> {
             names = "--heap",
             paramLabel = "SIZE",
             description =
-                    "maximum heap of each started Lynse node, such as 1g; default: the launcher's")
+                    "maximum heap of each started Lynse node, such as 1g; default: 1536m for month"
+                        + " and collections, and otherwise the launcher's")
     private @Nullable String heap;
 
     @Option(
@@ -120,6 +126,7 @@ abstract class WorkloadCommand implements Callable<Integer> {
 
     private final Product peer;
 
+    /** A workload without a peer passes {@link Product#LYNSE}. */
     WorkloadCommand(Product peer) {
         this.peer = peer;
     }
@@ -151,6 +158,17 @@ abstract class WorkloadCommand implements Callable<Integer> {
         return heap;
     }
 
+    final String heapOrChartDefault() {
+        return heap == null ? CHART_HEAP : heap;
+    }
+
+    /** Refuses running servers, for a workload that restarts or kills its servers. */
+    final void refuseUrls() {
+        require(
+                urls.isEmpty(),
+                "--url is not supported, because bench " + spec.name() + " restarts its servers");
+    }
+
     final void validateHeap(String flag, @Nullable String size) {
         if (size == null) return;
         require(
@@ -179,7 +197,7 @@ abstract class WorkloadCommand implements Callable<Integer> {
     private void validateServers() {
         require(
                 product == Product.LYNSE || product == peer,
-                "--server must be " + Product.LYNSE + " or " + peer);
+                "--server must be " + Product.LYNSE + (peer == Product.LYNSE ? "" : " or " + peer));
         FlagRange.require("--time-scale", timeScale, 0.0001, 100);
         validateHeap("--heap", heap);
         if (!urls.isEmpty()) {

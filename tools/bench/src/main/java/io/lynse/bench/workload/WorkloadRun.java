@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -95,6 +96,17 @@ final class WorkloadRun {
         return local != null;
     }
 
+    /** Returns the servers of a run that starts them. */
+    LocalServers servers() {
+        return Objects.requireNonNull(local);
+    }
+
+    /** Returns the servers that receive requests, which omits a killed node. */
+    private List<LoadTarget> runningTargets() {
+        List<LoadTarget> all = settings.targets();
+        return local == null ? all : all.subList(0, local.pids().size());
+    }
+
     void log(String message) {
         log.println("lynse bench: " + message);
         log.flush();
@@ -134,17 +146,27 @@ final class WorkloadRun {
 
     /** Starts the servers, unless the user has given URLs. */
     void start(@Nullable String heap) throws IOException, InterruptedException {
+        start(heap, Map.of());
+    }
+
+    void start(@Nullable String heap, Map<String, String> variables)
+            throws IOException, InterruptedException {
         if (local == null) return;
         writtenMibAtStart = LocalServers.writtenMib();
-        report.row("start").put("ready_s", local.start(heap)).print();
+        report.row("start").put("ready_s", local.start(heap, variables)).print();
         if (local.lacksAotCache())
             log("the nodes have no AOT cache, so they start slowly; run lynse prepare first");
     }
 
     void restart(@Nullable String heap) throws IOException, InterruptedException {
-        LocalServers servers = Objects.requireNonNull(local);
-        servers.stop();
-        report.row("restart").put("ready_s", servers.start(heap)).print();
+        restart(heap, Map.of()).print();
+    }
+
+    /** Stops all servers gracefully and starts them. Returns the row of the restart. */
+    Report.Row restart(@Nullable String heap, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        servers().stop();
+        return report.row("restart").put("ready_s", servers().start(heap, variables));
     }
 
     void requireAlive() throws IOException {
@@ -183,7 +205,7 @@ final class WorkloadRun {
         long startNanos = System.nanoTime();
         ClosedLoop.Outcome outcome;
         try {
-            outcome = new ClosedLoop(settings.targets(), requests, plan).run();
+            outcome = new ClosedLoop(runningTargets(), requests, plan).run();
         } catch (IOException failure) {
             throw new IOException(name + ": " + failure.getMessage(), failure);
         }
@@ -221,6 +243,15 @@ final class WorkloadRun {
     /** Returns the CPU time of all started servers, or NaN if there are none. */
     double serverSeconds(CpuMeter cpu) throws IOException {
         return local == null ? Double.NaN : Arrays.stream(cpu.serverSeconds()).sum();
+    }
+
+    /** Lets the started servers rest, and then measures their CPU time and sizes. */
+    Report.Row idle(double restSeconds, double seconds) throws IOException, InterruptedException {
+        pause(restSeconds);
+        CpuMeter cpu = cpuMeter();
+        pause(seconds);
+        return withSizes(
+                report.row("idle").put("cpu_percent", 100 * serverSeconds(cpu) / scaled(seconds)));
     }
 
     /** Adds the memory and disk use of all started servers. */

@@ -5,7 +5,7 @@ import java.io.IOException;
 /** Thrown when a successful response contradicts the generated data. */
 final class WrongAnswerException extends IOException {
 
-    private WrongAnswerException(String message) {
+    WrongAnswerException(String message) {
         super(message);
     }
 

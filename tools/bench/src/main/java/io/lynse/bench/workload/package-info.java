@@ -1,6 +1,7 @@
 /**
- * The commands {@code lynse bench vectors}, {@code application} and {@code agents}, which send the
- * same workload to Lynse or to a peer.
+ * The commands {@code lynse bench vectors}, {@code application}, {@code agents}, {@code
+ * collections} and {@code month}, whose figures are published. All but the last also send their
+ * workload to a peer.
  */
 @NullMarked
 package io.lynse.bench.workload;

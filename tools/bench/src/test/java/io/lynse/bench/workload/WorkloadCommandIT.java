@@ -59,7 +59,10 @@ class WorkloadCommandIT {
         "vectors --url=ftp://127.0.0.1:1, --url",
         "vectors --url=http://127.0.0.1:1 --heap=1g, --heap",
         "application --url=http://127.0.0.1:1 --points=210, --points",
-        "agents --url=http://127.0.0.1:1 --logs=absent, --logs"
+        "agents --url=http://127.0.0.1:1 --logs=absent, --logs",
+        "month --url=http://127.0.0.1:1 --logs=absent, --url",
+        "month --server=qdrant --logs=absent, --server",
+        "collections --url=http://127.0.0.1:1, --url"
     })
     void namesAnInvalidOption(String command, String option) {
         assertThat(run(command.split(" ", -1))).isEqualTo(2);

@@ -841,8 +841,10 @@ class LauncherIT {
     @Test
     void aBenchmarkClientUsesC2OnlyForTls() throws Exception {
         Path launcher = home.resolve("bin/lynse");
-        assertThat(run(launcher, Map.of(), List.of("bench", "vectors")).out)
-                .contains("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        for (String workload : List.of("vectors", "collections", "month")) {
+            assertThat(run(launcher, Map.of(), List.of("bench", workload)).out)
+                    .contains("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        }
         assertThat(
                         run(
                                         launcher,
