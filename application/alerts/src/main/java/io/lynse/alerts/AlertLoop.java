@@ -5,7 +5,6 @@ import io.lynse.config.settings.AlertSettings;
 import io.lynse.maintenance.retention.AgreedTime;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.QueryControl;
-import io.lynse.query.api.QueryException;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.task.PeriodicTask;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -174,14 +173,9 @@ public final class AlertLoop implements AutoCloseable {
 
     /** Rules have their own slots, so that dashboards and rules cannot lock each other out. */
     private List<Alert> query(AlertRule rule, long endMillis, List<Alert> active)
-            throws InterruptedException {
+            throws InterruptedException, RuleRunner.NoQuerySlotException {
         if (!querySlots.tryAcquire(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
-            throw new QueryException(
-                    QueryException.Code.TOO_MANY_REQUESTS,
-                    "Other alert rules use all "
-                            + QUERIES_MAX
-                            + " query slots. Raise the intervals of slow rules.",
-                    null);
+            throw new RuleRunner.NoQuerySlotException();
         try {
             RuleQuery query = compile(rule);
             return tracker.track(

@@ -35,12 +35,17 @@ final class RuleRunner {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
     private static final long WAIT_MILLIS_MAX = 60_000;
     private static final int NOTIFICATIONS_PER_SLICE = 20;
+    private static final String NO_QUERY_SLOT =
+            "Other alert rules use all query slots. Raise the intervals of slow rules.";
 
     /** Returns the matches of one window, or throws if the result would be incomplete. */
     interface WindowQuery {
         List<Alert> matches(AlertRule rule, long endMillis, List<Alert> active)
-                throws InterruptedException;
+                throws InterruptedException, NoQuerySlotException;
     }
+
+    /** Other rules have occupied all query slots for the whole wait, so the query did not run. */
+    static final class NoQuerySlotException extends Exception {}
 
     /** The dependencies that all runners share. */
     record Services(
@@ -127,9 +132,15 @@ final class RuleRunner {
             if (!Objects.equals(wanted, state.saved())) applyRuleChange();
             if (state.saved() == null) commit(state.recovered(context()));
             else if (state.hasWork(now())) evaluateDueWindows();
+        } catch (NoQuerySlotException waited) {
+            // This is no outage. Its extra queries and pauses would only lengthen the queue.
+            if (catchUp.passed()) recordFailure(state.rule(), NO_QUERY_SLOT, null);
         } catch (RuntimeException failure) {
             requireLeadership();
-            if (wanted != null) recordFailure(wanted.rule(), failure);
+            if (wanted == null) return;
+            afterOutage = true;
+            pause(wanted.rule().intervalMillis());
+            recordFailure(wanted.rule(), reason(failure), isExpected(failure) ? null : failure);
         }
     }
 
@@ -157,7 +168,8 @@ final class RuleRunner {
         catchUp = services.after(CATCH_UP_TIMEOUT);
     }
 
-    private void evaluateDueWindows() throws InterruptedException, SupersededException {
+    private void evaluateDueWindows()
+            throws InterruptedException, NoQuerySlotException, SupersededException {
         if (services.time().get().disputed())
             throw new LynseException(
                     new LynseError.Conflict(
@@ -180,7 +192,8 @@ final class RuleRunner {
                 && state.outbox().queue().size() < queuedMax) evaluateNextWindow();
     }
 
-    private void evaluateNextWindow() throws InterruptedException, SupersededException {
+    private void evaluateNextWindow()
+            throws InterruptedException, NoQuerySlotException, SupersededException {
         long end = state.nextEndMillis();
         long latest = state.latestEndMillis(now());
         if (end >= latest) catchUp = services.after(CATCH_UP_TIMEOUT);
@@ -209,7 +222,8 @@ final class RuleRunner {
                         || failed.code() == QueryException.Code.TOO_MANY_REQUESTS);
     }
 
-    private List<Alert> query(long endMillis) throws InterruptedException, SupersededException {
+    private List<Alert> query(long endMillis)
+            throws InterruptedException, NoQuerySlotException, SupersededException {
         requireLeadership();
         return services.query().matches(state.rule(), endMillis, state.alerts());
     }
@@ -225,18 +239,14 @@ final class RuleRunner {
                 .log("alert rule skipped windows");
     }
 
-    private void recordFailure(AlertRule rule, RuntimeException failure)
+    private void recordFailure(AlertRule rule, String reason, @Nullable RuntimeException bug)
             throws SupersededException {
         services.meters().failures.increment();
         if (state.failure() == null) {
-            var event = isExpected(failure) ? log.atWarn() : log.atError().setCause(failure);
-            event.addKeyValue("rule", name)
-                    .addKeyValue("reason", reason(failure))
-                    .log("alert rule failed");
+            var event = bug == null ? log.atWarn() : log.atError().setCause(bug);
+            event.addKeyValue("rule", name).addKeyValue("reason", reason).log("alert rule failed");
         }
-        afterOutage = true;
-        pause(rule.intervalMillis());
-        commitOrKeepInMemory(state.failed(rule, reason(failure), context()));
+        commitOrKeepInMemory(state.failed(rule, reason, context()));
     }
 
     private static boolean isExpected(RuntimeException failure) {

@@ -42,13 +42,17 @@ class RuleRunnerTest {
     private long clockError;
     private boolean disputed;
     private boolean leads = true;
+    private boolean slotsTaken;
     private StateSize otherRules = StateSize.ZERO;
     private String summary = "";
     private LongFunction<List<String>> hostsByEnd = _ -> List.of();
     private final RuleRunner.Services services =
             new RuleRunner.Services(
                     store,
-                    (_, end, _) -> matches(end),
+                    (_, end, _) -> {
+                        if (slotsTaken) throw new RuleRunner.NoQuerySlotException();
+                        return matches(end);
+                    },
                     List.of(webhook, alertmanager),
                     () -> leads,
                     new AlertMeters(new SimpleMeterRegistry()),
@@ -153,6 +157,42 @@ class RuleRunnerTest {
         assertThat(webhook.received)
                 .containsExactly(
                         "+a@0", "+" + RuleState.FAILED, "-" + RuleState.FAILED, "+b@50", "-b@60");
+    }
+
+    @Test
+    void aRuleThatWaitsForAQuerySlotDoesNotFailAndEvaluatesEachWindowOnce() throws Exception {
+        define(0, 0, true);
+        var ends = new ArrayList<Long>();
+        hostsByEnd =
+                end -> {
+                    ends.add(end);
+                    return List.of("a");
+                };
+        runUntil(5);
+        slotsTaken = true;
+        runUntil(45);
+        assertThat(alertmanager.received).containsExactly("+a@0", "+a@0");
+        slotsTaken = false;
+        runUntil(46);
+        assertThat(ends).containsExactly(0L, 10L, 20L, 30L, 40L);
+        assertThat(webhook.received).containsExactly("+a@0");
+    }
+
+    @Test
+    void aRuleWithoutAQuerySlotForFiveMinutesFailsAndLosesNoWindow() throws Exception {
+        define(0, 0, true);
+        burst(50, 50);
+        runUntil(5);
+        slotsTaken = true;
+        runUntil(310);
+        assertThat(webhook.received).isEmpty();
+        runUntil(330);
+        assertThat(webhook.received).containsExactly("+" + RuleState.FAILED);
+        slotsTaken = false;
+        runUntil(335);
+        assertThat(webhook.about("a")).containsExactly("+a@50", "-a@60");
+        assertThat(webhook.about(RuleState.FAILED))
+                .containsExactly("+" + RuleState.FAILED, "-" + RuleState.FAILED);
     }
 
     @Test

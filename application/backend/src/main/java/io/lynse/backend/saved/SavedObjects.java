@@ -1,5 +1,7 @@
 package io.lynse.backend.saved;
 
+import static java.util.Objects.requireNonNull;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -16,11 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /**
  * Reads and changes saved objects. Each change replaces one whole object atomically. Each kind of
@@ -33,13 +36,11 @@ public final class SavedObjects {
 
     private static final int KEYS_PER_PAGE = 1000;
     private static final int BACKOFF_MILLIS_MAX = 50;
-    private static final int LOCKS = 16;
 
     private final SavedObjectStorage storage;
 
-    /** Orders the updates of one process, which would otherwise invalidate each other. */
-    private final List<ReentrantLock> locks =
-            Stream.generate(() -> new ReentrantLock(true)).limit(LOCKS).toList();
+    /** Orders this process's updates of each key, which would otherwise invalidate each other. */
+    private final Map<String, KeyLock> locks = new ConcurrentHashMap<>();
 
     public SavedObjects(SavedObjectStorage storage) {
         this.storage = storage;
@@ -49,6 +50,13 @@ public final class SavedObjects {
     public interface Update {
         /** Receives and returns null for no object. An exception leaves the object unchanged. */
         byte @Nullable [] apply(byte @Nullable [] stored);
+    }
+
+    /** A lock, and the number of threads that hold it or wait for it. */
+    private record KeyLock(ReentrantLock lock, int users) {
+        @Nullable KeyLock plus(int change) {
+            return users + change == 0 ? null : new KeyLock(lock, users + change);
+        }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared or hashed
@@ -109,7 +117,9 @@ public final class SavedObjects {
      * @throws LynseException Conflict if other changes prevented this one until the deadline
      */
     public void update(String key, Update update, Deadline deadline) {
-        ReentrantLock lock = locks.get(Math.floorMod(key.hashCode(), LOCKS));
+        var first = new KeyLock(new ReentrantLock(true), 1);
+        ReentrantLock lock =
+                requireNonNull(locks.merge(key, first, (held, _) -> held.plus(1))).lock();
         try {
             if (!lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) throw busy(key);
             try {
@@ -125,6 +135,8 @@ public final class SavedObjects {
             throw new LynseException(
                     new LynseError.Unavailable("this node is shutting down", Duration.ofSeconds(1)),
                     stopping);
+        } finally {
+            locks.computeIfPresent(key, (_, held) -> held.plus(-1));
         }
     }
 

@@ -51,11 +51,12 @@ class CapacityRun {
             run(
                     cluster,
                     Integer.getInteger("lynse.collections", 5000),
-                    Integer.getInteger("lynse.rows", 2_000_000));
+                    Integer.getInteger("lynse.rows", 2_000_000),
+                    "1m");
         }
     }
 
-    /** Ten JVMs on one machine cannot all afford the optimizing compiler. */
+    /** Ten JVMs on one machine cannot afford the optimizing compiler, or 200 queries a minute. */
     @Test
     void tenNodes() throws Exception {
         String options =
@@ -63,12 +64,14 @@ class CapacityRun {
         try (var cluster = new FullCluster("capacity-ten-nodes", 10, options)) {
             run(
                     cluster,
-                    Integer.getInteger("lynse.collections", 500),
-                    Integer.getInteger("lynse.rows", 200_000));
+                    Integer.getInteger("lynse.collections", 200),
+                    Integer.getInteger("lynse.rows", 200_000),
+                    "5m");
         }
     }
 
-    private void run(FullCluster cluster, int collections, int rows) throws Exception {
+    private void run(FullCluster cluster, int collections, int rows, String ruleInterval)
+            throws Exception {
         cluster.startAndRecover();
         report(cluster, "started " + cluster.nodes().size() + " nodes");
         ClusterClient client = cluster.client();
@@ -80,7 +83,7 @@ class CapacityRun {
                         new SmallCollections(cluster.qdrantClient(), collections),
                         streams);
         var contents = new ArrayList<Content>(growing);
-        contents.addAll(List.of(new SavedObjects(client), catalog));
+        contents.addAll(List.of(new SavedObjects(client, ruleInterval), catalog));
         for (Content content : contents) {
             content.fill();
             report(cluster, "created " + content);

@@ -27,10 +27,12 @@ final class SavedObjects implements Content {
     private static final String LONG_QUERY = "x".repeat(60_000);
 
     private final ClusterClient client;
+    private final String ruleInterval;
     private int queries;
 
-    SavedObjects(ClusterClient client) {
+    SavedObjects(ClusterClient client, String ruleInterval) {
         this.client = client;
+        this.ruleInterval = ruleInterval;
     }
 
     @Override
@@ -74,14 +76,16 @@ final class SavedObjects implements Content {
     private ApiResponse putRule(int number) {
         String query = "index=" + LogStreams.name(number) + " | stats count by host";
         return client.respond(
-                "PUT", "/api/v1/alerts/rules/r" + number, Map.of("query", query, "window", "1d"));
+                "PUT",
+                "/api/v1/alerts/rules/r" + number,
+                Map.of("query", query, "window", "1d", "interval", ruleInterval));
     }
 
     @Override
     public void verify() {
         assertNames(client.get("/api/v1/queries").path("data"), "q", queries);
         assertNames(client.get("/api/v1/lookups").at("/data/lookups"), "t", TABLES);
-        await().atMost(Duration.ofMinutes(5))
+        await().atMost(Duration.ofMinutes(15))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(5))
                 .untilAsserted(this::assertAllRulesFire);
