@@ -53,7 +53,7 @@ abstract class WorkloadCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "lynse (default), or the peer: victorialogs for agents, none for month, and"
-                        + " otherwise qdrant")
+                            + " otherwise qdrant")
     private Product product = Product.LYNSE;
 
     @Option(
@@ -62,8 +62,8 @@ abstract class WorkloadCommand implements Callable<Integer> {
             split = ",",
             description =
                     "running servers, used in turn: the HTTP port for agents, and otherwise the"
-                        + " gRPC port of Qdrant's API; not for month and collections; default:"
-                        + " start new servers on loopback")
+                            + " gRPC port of Qdrant's API; not for month and collections; default:"
+                            + " start new servers on loopback")
     private List<URI> urls = new ArrayList<>();
 
     @Option(
@@ -100,7 +100,7 @@ abstract class WorkloadCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             description =
                     "maximum heap of each started Lynse node, such as 1g; default: 1536m for month"
-                        + " and collections, and otherwise the launcher's")
+                            + " and collections, and otherwise the launcher's")
     private @Nullable String heap;
 
     @Option(
