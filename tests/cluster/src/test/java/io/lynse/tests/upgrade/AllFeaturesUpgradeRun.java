@@ -133,6 +133,10 @@ class AllFeaturesUpgradeRun {
         // The cluster now runs on the restored backup of the finalized cluster.
         newFormats.exceedOriginalStreamLimit();
 
+        // Release 0.6.0 uploads nothing while the store has this cluster's restore plan.
+        String restored = cluster.node(0).api().clusterInfo().required("cluster_id").asString();
+        cluster.close();
+        FileSystemUtils.deleteRecursively(store.resolve(restored));
         restore("upgrading", previous);
         for (String backup : List.of("original", "rolling-back", "upgrading-again"))
             restore(backup, current);
