@@ -4,7 +4,6 @@ import io.lynse.coordinator.collection.IncompleteShards;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Generation;
-import io.lynse.metadata.LoadRules;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.Resharding;
 import io.lynse.metadata.Resharding.Phase;
@@ -14,8 +13,6 @@ import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionName;
 import io.lynse.model.reshard.CollectionAccess;
 import io.lynse.model.reshard.CollectionAccess.Mode;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,18 +89,10 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     running == null ? OptionalLong.empty() : switchVersion(running, catalogs);
             if (version.isPresent())
                 image = RestoredImage.withSwitch(image, collection, version.getAsLong());
-            if (collection.name().isHidden()
-                    && wasReplaced(stored.collection(collection.name().visible()), catalogs)) {
-                var switched = new CollectionAccess(Mode.OPEN, stored.metaEpoch() + 1);
-                image = LoadRules.withLostSwitch(image, collection, switched);
-            }
-            for (ShardGroupId group : collection.table().groups()) {
-                image =
-                        LoadRules.withLostSwitch(
-                                image, collection, catalogs.apply(group).accessOf(collection.id()));
-            }
         }
-        var losses = new ArrayList<Loss>();
+        RestoreDecision loaded = RestoredLoads.complete(stored, image, catalogs);
+        image = loaded.image();
+        var losses = new ArrayList<>(loaded.losses());
         for (ShardGroupId group : image.groups().keySet()) {
             losses.addAll(
                     checkpoints.containsKey(group)
@@ -118,27 +107,6 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                 losses.add(new Loss(collection.name(), group, Cause.INCOMPLETE_SHARD));
         }
         return new RestoreDecision(image, losses);
-    }
-
-    /**
-     * Returns whether a checkpoint shows that a load has interrupted a resharding of the
-     * collection. A resharding never retires its target, and drops its source only after the image
-     * is stored.
-     */
-    private static boolean wasReplaced(
-            @Nullable CollectionImage old, Function<ShardGroupId, CheckpointCatalog> catalogs) {
-        if (old == null) return false;
-        if (old.table().groups().stream().map(catalogs).anyMatch(each -> each.hasDropped(old.id())))
-            return true;
-        Resharding running = old.resharding();
-        return running != null
-                && !running.isSwitched()
-                && running.target().table().groups().stream()
-                        .map(group -> catalogs.apply(group).accessOf(running.target().id()))
-                        .anyMatch(
-                                access ->
-                                        IncompleteShards.isFilled(access)
-                                                && access.mode() == Mode.RETIRED);
     }
 
     /** Returns the version of a switch that the image lacks, and that no checkpoint disproves. */

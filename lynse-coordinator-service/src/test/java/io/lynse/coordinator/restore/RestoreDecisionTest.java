@@ -18,6 +18,8 @@ import io.lynse.model.reshard.CollectionAccess.Mode;
 import io.lynse.model.row.ElementType;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ class RestoreDecisionTest {
     private static final CollectionName NAME = new CollectionName("db", "rows");
     private static final CollectionId SOURCE = new CollectionId(1);
     private static final CollectionId TARGET = new CollectionId(2);
+    private static final CollectionId THIRD = new CollectionId(3);
 
     private final ReshardImages created = ReshardImages.shardNodes(2).create("rows", 4, 1);
     private final ReshardImages sealing = created.start("rows", 2).advance("rows", Phase.SEALING);
@@ -93,18 +96,7 @@ class RestoreDecisionTest {
 
     @Test
     void aLoadIsSwitchedOnlyIfACheckpointShowsItsSwitch() {
-        var hidden =
-                new CollectionImage(
-                        TARGET,
-                        new CollectionName("db", "rows", 7),
-                        4,
-                        ElementType.FLOAT32,
-                        null,
-                        null,
-                        CollectionImage.NO_PARAMETERS,
-                        BucketTable.striped(List.of(SG0, SG1), 2),
-                        0);
-        ClusterImage loading = created.image().apply(new MetadataRecord.CollectionDeclared(hidden));
+        ClusterImage loading = withLoads(TARGET);
         CheckpointCatalog partial = catalog(Map.of(TARGET, CollectionAccess.INITIAL));
         CheckpointCatalog loaded =
                 catalog(Map.of(SOURCE, CollectionAccess.INITIAL, TARGET, CollectionAccess.LOADED));
@@ -119,6 +111,61 @@ class RestoreDecisionTest {
         assertThat(whole.losses()).isEmpty();
         assertThat(RestoreDecision.of(loading, Map.of(SG0, switched, SG1, partial)).losses())
                 .containsExactly(new Loss(NAME, SG1, Cause.INCOMPLETE_SHARD));
+    }
+
+    /** The source is dropped in sg0, so one of the two loads has replaced it. */
+    @ParameterizedTest
+    @CsvSource({"2, 3", "3, 2"})
+    void onlyTheFinishedOneOfTwoLoadsIsSwitched(long finishedId, long otherId) {
+        var finished = new CollectionId(finishedId);
+        var other = new CollectionId(otherId);
+        for (var evidence :
+                List.of(
+                        Map.of(finished, CollectionAccess.LOADED, other, CollectionAccess.INITIAL),
+                        Map.of(finished, open, other, CollectionAccess.LOADED))) {
+            RestoreDecision decision = decideTwoLoads(evidence);
+            assertThat(decision.image().visibleCollections())
+                    .extracting(CollectionImage::id)
+                    .containsExactly(finished);
+            assertThat(decision.losses()).isEmpty();
+        }
+    }
+
+    @Test
+    void twoFinishedLoadsNeedConsentIfNoCheckpointShowsWhichHasSwitched() {
+        RestoreDecision decision =
+                decideTwoLoads(
+                        Map.of(TARGET, CollectionAccess.LOADED, THIRD, CollectionAccess.LOADED));
+        assertThat(decision.losses())
+                .containsExactly(
+                        new Loss(NAME, SG0, Cause.NEWER_THAN_IMAGE),
+                        new Loss(NAME, SG1, Cause.NEWER_THAN_IMAGE));
+    }
+
+    private RestoreDecision decideTwoLoads(Map<CollectionId, CollectionAccess> access) {
+        var withoutSource =
+                new CheckpointCatalog(catalog(access).shards(), THIRD.value() + 1, _ -> true);
+        return RestoreDecision.of(
+                withLoads(TARGET, THIRD), Map.of(SG0, withoutSource, SG1, withoutSource));
+    }
+
+    private ClusterImage withLoads(CollectionId... ids) {
+        ClusterImage image = created.image();
+        for (CollectionId id : ids) {
+            var hidden =
+                    new CollectionImage(
+                            id,
+                            new CollectionName("db", "rows", id.value()),
+                            4,
+                            ElementType.FLOAT32,
+                            null,
+                            null,
+                            CollectionImage.NO_PARAMETERS,
+                            BucketTable.striped(List.of(SG0, SG1), 2),
+                            0);
+            image = image.apply(new MetadataRecord.CollectionDeclared(hidden));
+        }
+        return image;
     }
 
     @Test

@@ -28,6 +28,7 @@ class ReshardSimulationPropertyTest {
         "752, an incomplete shard has a key that its source has removed",
         "1502, a group falls back to an abandoned switch",
         "1641, a repair meets the shard of an abandoned load",
+        "1038857062, the stored image has a finished and an unfinished load",
         "2897155768, a collection is dropped during a load and created again"
     })
     void aRareRestoreKeepsItsPromises(long seed, String state) {
