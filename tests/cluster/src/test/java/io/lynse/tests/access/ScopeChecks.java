@@ -235,7 +235,15 @@ final class ScopeChecks {
                         "GET /api/v1/queries/{id}",
                         "POST /api/v1/query {'q': 'from $'}")
                 .map(line -> stable(expectSuccess(unlimited, ScopeRequest.parse(line), HIDDEN)))
+                .map(ScopeChecks::withoutIndexProgress)
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Indexes are built in the background, so their progress changes without a request. */
+    private static String withoutIndexProgress(String response) {
+        return response.replaceAll(
+                "\"state\":\"(on_demand|building|ready)\",\"indexed_rows\":\\d+,\"index_bytes\":\\d+",
+                "");
     }
 
     private void expectRefusal(int status, String line) {
