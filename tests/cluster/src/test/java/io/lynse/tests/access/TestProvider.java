@@ -28,7 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Publishes signing keys on loopback as an OIDC provider does, and signs any claims with them. */
-final class TestProvider implements AutoCloseable {
+public final class TestProvider implements AutoCloseable {
     static final String AUDIENCE = "lynse";
 
     private final HttpServer server;
@@ -36,7 +36,7 @@ final class TestProvider implements AutoCloseable {
     private volatile RSAKey key = newKey(UUID.randomUUID().toString());
     private volatile boolean down;
 
-    TestProvider() throws IOException {
+    public TestProvider() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
                 "/realm/.well-known/openid-configuration",
@@ -65,7 +65,7 @@ final class TestProvider implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/realm";
     }
 
-    Map<String, Object> properties() {
+    public Map<String, Object> properties() {
         return Map.of("lynse.oidc.issuer", issuer(), "lynse.oidc.audience", AUDIENCE);
     }
 

@@ -13,6 +13,7 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Programs;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.access.TestProvider;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tls.Tls;
 
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -110,23 +112,21 @@ class MonitoringE2E {
             exported.addAll(
                     metrics(equal.start().node(0).api().get("/metrics").orFail("/metrics").text()));
         }
-        exported.addAll(metricsWithTlsAndKeysFile());
+        try (var provider = new TestProvider()) {
+            exported.addAll(metricsWithTlsKeysFileAndTokens(provider));
+        }
 
         assertThat(referenced).hasSizeGreaterThan(30).isSubsetOf(exported);
     }
 
-    private Set<String> metricsWithTlsAndKeysFile() throws IOException {
+    private Set<String> metricsWithTlsKeysFileAndTokens(TestProvider provider) throws IOException {
         Certificate own = Certificate.generate(directory, "secured");
         String key = "key-of-prometheus";
         Path keys = Files.writeString(directory.resolve("keys"), "prometheus read " + key);
-        var properties =
-                Map.of(
-                        "lynse.tls.certificate",
-                        own.certificate().toString(),
-                        "lynse.tls.private-key",
-                        own.privateKey().toString(),
-                        "lynse.http.api-keys-file",
-                        keys.toString());
+        var properties = new HashMap<>(provider.properties());
+        properties.put("lynse.tls.certificate", own.certificate().toString());
+        properties.put("lynse.tls.private-key", own.privateKey().toString());
+        properties.put("lynse.http.api-keys-file", keys.toString());
         int port = FreePorts.find(1).getFirst();
         Tls client = Tls.of(new TlsSettings(null, null, own.certificate()));
         try (var _ = Server.node(directory.resolve("secured"), "127.0.0.1", port, properties)) {
