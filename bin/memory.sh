@@ -77,8 +77,18 @@ growth_options() { # HEAP_MB USER_OPTIONS
   [ "$time_ratio" -le 12 ] || time_ratio=12
   [ "$time_ratio" -ge 1 ] || time_ratio=1
   initial=$(($1 < 64 ? $1 : 64))
-  printf '%s ' "-XX:MinHeapSize=${initial}m" "-XX:InitialHeapSize=${initial}m" -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50 \
+  printf '%s ' "-XX:MinHeapSize=${initial}m" "-XX:InitialHeapSize=${initial}m" -XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=50 \
     "-XX:GCTimeRatio=$time_ratio"
+}
+
+# G1's adaptive threshold subtracts the young generation, which fills the free heap. G1 then marks the whole heap after every
+# second collection, even if no object was promoted. A marking leaves at least 35% free, so with a fixed threshold of 70% the
+# next one waits until the old generation has grown.
+marking_options() { # USER_OPTIONS
+  case $1 in
+    *IHOP* | *OccupancyPercent=* | *HeapFreeRatio=*) ;;
+    *) printf '%s ' -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 ;;
+  esac
 }
 
 # The options of bin/lynse. Direct memory gets an eighth of the memory.
@@ -94,5 +104,6 @@ memory_options() { # MEMORY_MB
     *) printf '%s ' "-Xmx${heap}m" ;;
   esac
   growth_options "$heap" "$user_options"
+  marking_options "$user_options"
   printf '%s\n' "-XX:MaxDirectMemorySize=${direct_mb}m"
 }

@@ -15,6 +15,10 @@ case $user_options in
   *-Xm[ns]* | *HeapSize=* | *-XX:*RAM*) options=-XX:MaxRAMPercentage=$(((heap * 100 + memory - 1) / memory)) ;;
   *) options="-Xmx${heap}m $(growth_options "$heap" "$user_options")" ;;
 esac
+case $user_options in
+  *[[:space:]]@* | *-XX:VMOptionsFile=*) ;; # the file may tune the collector
+  *) options="$options $(marking_options "$user_options")" ;;
+esac
 # shellcheck disable=SC2086 # several options in one variable
 set -- java @jvm.options $options -jar app.jar "$@"
 

@@ -398,6 +398,21 @@ class LauncherIT {
                         word -> word.matches("-XX:(.*HeapSize|MaxHeapFreeRatio|GCTimeRatio)=.*"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx1g,true",
+        "-XX:InitiatingHeapOccupancyPercent=40,false",
+        "-XX:MinHeapFreeRatio=10,false"
+    })
+    void fixesTheMarkingThresholdUnlessTheUserTunesIt(String option, boolean fixed)
+            throws Exception {
+        var environment = Map.of("JDK_JAVA_OPTIONS", option);
+        assertThat(run(home.resolve("bin/lynse"), environment, List.of("serve")).out)
+                .contains("-jar")
+                .filteredOn("-XX:-G1UseAdaptiveIHOP"::equals)
+                .hasSize(fixed ? 1 : 0);
+    }
+
     @Test
     void theDemoAndTheBenchmarkKeepTheMinimumHeap() throws Exception {
         setMachineMemory(24_576);
