@@ -5,7 +5,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Drains the gRPC ports together with Tomcat's. If the phase times out, {@link GrpcServer} cancels
- * the remaining calls in a later one, while the engine is still open.
+ * the remaining calls in a later one, while the engine is still open. It also opens the optional
+ * ports, because its phase starts after Tomcat's.
  */
 public final class GrpcDrain implements SmartLifecycle {
     private final GrpcServer server;
@@ -17,6 +18,7 @@ public final class GrpcDrain implements SmartLifecycle {
 
     @Override
     public void start() {
+        server.openOptionalPorts();
         running = true;
     }
 

@@ -43,6 +43,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,7 +86,7 @@ public final class GrpcServer implements SmartLifecycle, AutoCloseable {
      *
      * @param defaultAddress the address of the HTTP port, or null for all interfaces
      * @param buffers limits the buffers of all calls
-     * @param handler is called once, at the start
+     * @param handler is called once for each port
      */
     public GrpcServer(
             List<GrpcListener> listeners,
@@ -131,21 +132,28 @@ public final class GrpcServer implements SmartLifecycle, AutoCloseable {
     @Override
     public void start() {
         accepting = true;
-        if (!listeners.isEmpty()) openPorts();
+        if (!listeners.isEmpty()) eventLoops = newEventLoops();
+        openPorts(/* optional= */ false);
         running = true;
     }
 
-    private void openPorts() {
-        EventLoopGroup loops =
-                new MultiThreadIoEventLoopGroup(
-                        Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
-                        new DefaultThreadFactory("lynse-grpc-io", /* daemon= */ true),
-                        Epoll.isAvailable()
-                                ? EpollIoHandler.newFactory()
-                                : NioIoHandler.newFactory());
-        eventLoops = loops;
-        FilterChain chain = handler.get();
-        for (GrpcListener listener : listeners) bind(listener, loops, chain);
+    /** Opens the optional ports. Call it after Tomcat's start, so that none takes the HTTP port. */
+    void openOptionalPorts() {
+        openPorts(/* optional= */ true);
+    }
+
+    private static EventLoopGroup newEventLoops() {
+        return new MultiThreadIoEventLoopGroup(
+                Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2),
+                new DefaultThreadFactory("lynse-grpc-io", /* daemon= */ true),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    private void openPorts(boolean optional) {
+        for (GrpcListener listener : listeners) {
+            if (listener.isOptional() == optional)
+                bind(listener, Objects.requireNonNull(eventLoops), handler.get());
+        }
     }
 
     private void bind(GrpcListener listener, EventLoopGroup loops, FilterChain chain) {
@@ -323,9 +331,9 @@ public final class GrpcServer implements SmartLifecycle, AutoCloseable {
         return running;
     }
 
-    /** The ports open after Tomcat's, so an optional one cannot take the HTTP port. */
+    /** A client that has waited for the REST port must find the gRPC port open. */
     @Override
     public int getPhase() {
-        return WebServerApplicationContext.START_STOP_LIFECYCLE_PHASE + 1;
+        return WebServerApplicationContext.START_STOP_LIFECYCLE_PHASE - 1;
     }
 }

@@ -498,6 +498,7 @@ class GrpcProtocolIT {
                         new TextErrors(),
                         LOOPBACK,
                         port,
+                        false,
                         "only gRPC",
                         reason -> {
                             throw new AssertionError(reason);

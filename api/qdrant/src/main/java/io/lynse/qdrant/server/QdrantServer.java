@@ -76,6 +76,7 @@ final class QdrantServer
                             grpc,
                             null,
                             grpcPort,
+                            /* isOptional= */ false,
                             GrpcPort.WRONG_PROTOCOL,
                             reason -> {
                                 throw new IllegalStateException(

@@ -102,6 +102,7 @@ public final class OtlpGrpcPort implements SeparatePort, Filter {
                 this,
                 address.host(),
                 address.port(),
+                /* isOptional= */ true,
                 WRONG_PROTOCOL,
                 reason -> failures.record(FLAG, text, reason));
     }

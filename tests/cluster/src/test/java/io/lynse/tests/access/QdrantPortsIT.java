@@ -40,6 +40,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,36 @@ class QdrantPortsIT {
                 .contains(
                         "lynse_key_ingest_bytes_total{key=\"capped\"} 5005.0",
                         "{key=\"capped\",quota=\"ingest_bytes_per_second\"} 1.0");
+    }
+
+    @Test
+    void theGrpcPortIsOpenOnceTheRestPortIs() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        Map<String, Object> properties = qdrant(ports.get(1), ports.get(2));
+        try (var threads = Executors.newSingleThreadExecutor()) {
+            var started =
+                    threads.submit(
+                            () ->
+                                    Server.node(
+                                            directory.resolve("starting"),
+                                            LOOPBACK,
+                                            ports.get(0),
+                                            properties));
+            try {
+                while (!started.isDone() && !accepts(ports.get(1))) Thread.sleep(1);
+                assertThat(accepts(ports.get(2))).isTrue();
+            } finally {
+                started.get().close();
+            }
+        }
+    }
+
+    private static boolean accepts(int port) {
+        try (var _ = new Socket(LOOPBACK, port)) {
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     @Test
