@@ -2,19 +2,16 @@ package io.lynse.engine.vector.hnsw;
 
 import io.lynse.engine.vector.graph.scoring.GraphCodes;
 import io.lynse.engine.vector.graph.scoring.TransposedCodes;
+import io.lynse.engine.vector.graph.scoring.TransposedWarmUp;
 
 import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 /** A copy of a graph's codes for the rows that match a filter, in the layout for fast scans. */
 public record FilterCodes(TransposedCodes transposed) implements Accountable {
-
-    /** Compiled code serves the whole process. */
-    private static final AtomicBoolean WARM_UP_STARTED = new AtomicBoolean();
 
     /**
      * Returns null if the graph is closed or has no codes.
@@ -26,9 +23,8 @@ public record FilterCodes(TransposedCodes transposed) implements Accountable {
         try (GraphHandle handle = graph.acquire()) {
             GraphCodes codes = handle == null ? null : handle.graph().vectors().codes();
             if (codes == null) return null;
-            var transposed = new TransposedCodes(codes, rows, reserve);
-            if (!WARM_UP_STARTED.getAndSet(true)) transposed.warmUp(() -> reserve.accept(0));
-            return new FilterCodes(transposed);
+            TransposedWarmUp.await(() -> reserve.accept(0));
+            return new FilterCodes(new TransposedCodes(codes, rows, reserve));
         }
     }
 

@@ -10,7 +10,6 @@ import org.apache.lucene.util.FixedBitSet;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.time.Duration;
 import java.util.function.LongConsumer;
 
 /**
@@ -41,9 +40,6 @@ public final class TransposedCodes implements Accountable {
 
     /** A block's share of the array headers and references. */
     private static final int BLOCK_OVERHEAD_BYTES = 48;
-
-    private static final int WARM_UP_BLOCKS = 100_000;
-    private static final Duration WARM_UP_MAX = Duration.ofSeconds(2);
 
     private final int[] rows;
     private final int words;
@@ -104,24 +100,6 @@ public final class TransposedCodes implements Accountable {
         terms[ERROR * ROWS + at] = (float) ((1 + ROUNDING) * (codes.coarseError(row) + error));
         terms[RADIUS * ROWS + at] = (float) (radius + error);
         terms[OFFSET * ROWS + at] = (float) offset;
-    }
-
-    /**
-     * Gets the kernel compiled. Until then, it is much slower than the scan that it replaces.
-     *
-     * @param checkAborted throws to cancel the work
-     */
-    public void warmUp(Runnable checkAborted) {
-        var kernel = new TransposedKernel(new CodeKernel(4 * words));
-        var dots = new int[ROWS];
-        var factors = new float[TERMS];
-        var sums = new float[ROWS];
-        long endNanos = System.nanoTime() + WARM_UP_MAX.toNanos();
-        for (int i = 0; i < WARM_UP_BLOCKS && System.nanoTime() - endNanos < 0; i++) {
-            checkAborted.run();
-            multiply(kernel, 0, dots);
-            TransposedKernel.combine(dots, terms[0], factors, i % 2, sums);
-        }
     }
 
     @Override
