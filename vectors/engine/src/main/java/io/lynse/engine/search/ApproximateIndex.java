@@ -2,6 +2,7 @@ package io.lynse.engine.search;
 
 import io.lynse.engine.view.VectorPart;
 
+import org.apache.lucene.util.IOFunction;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -27,6 +28,23 @@ public interface ApproximateIndex {
      */
     int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException;
+
+    /**
+     * Like {@link #candidates}, for a <em>minor</em> part: one that is much smaller than the parts
+     * that were already searched, and so has few of the best rows.
+     *
+     * @param isCompetitive tests whether a row beats the worst score
+     */
+    default int @Nullable [] candidatesOfMinorPart(
+            SearchedPart part,
+            float[] query,
+            int k,
+            int beam,
+            float worstScore,
+            IOFunction<Integer, Boolean> isCompetitive)
+            throws IOException {
+        return candidates(part, query, k, beam, worstScore);
+    }
 
     /**
      * Estimates the work of {@link #candidates}, as the number of rows that a scan reads in the

@@ -187,15 +187,21 @@ final class ExactSearch {
             QueryScan scan,
             Query.Options options)
             throws IOException {
-        int[] candidates =
-                index.candidates(
-                        part,
-                        scan.query(),
-                        options.k(),
-                        options.beam(),
-                        scan.worstAcceptableScore());
-        if (candidates == null) return false;
         VectorRows rows = part.part().rows();
+        float worstScore = scan.worstAcceptableScore();
+        int[] candidates =
+                scan.isMinor(part)
+                        ? index.candidatesOfMinorPart(
+                                part,
+                                scan.query(),
+                                options.k(),
+                                options.beam(),
+                                worstScore,
+                                row -> scan.isCompetitive(rows.vector(row), 0))
+                        : index.candidates(
+                                part, scan.query(), options.k(), options.beam(), worstScore);
+        if (candidates == null) return false;
+        scan.countIndexed(part);
         scoreCandidates(candidates, part, rows, metric, scan);
         // Duplicates come last: a large group is read only if its score is among the best k.
         double tolerance = index.duplicateTolerance(scan.query().length);

@@ -6,6 +6,7 @@ import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.view.SegmentView;
 import io.lynse.engine.view.VectorPart;
 
+import org.apache.lucene.util.IOFunction;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -36,6 +37,40 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
                     graph, query, width, k, part.bits(), part.size(), worstScore);
         return GraphSearch.candidates(
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
+    }
+
+    /** Searches for half of k with a narrow beam, and in full only if all those rows are needed. */
+    @Override
+    public int @Nullable [] candidatesOfMinorPart(
+            SearchedPart part,
+            float[] query,
+            int k,
+            int beam,
+            float worstScore,
+            IOFunction<Integer, Boolean> isCompetitive)
+            throws IOException {
+        int width = width(part, k, beam);
+        SegmentGraph graph = graph(part.part());
+        if (graph != null
+                && graph.hasLinks()
+                && usesGraph(part, width)
+                && part.size() > GraphSearch.expectedVisits(width)) {
+            int half = Math.ceilDiv(k, 2);
+            int narrow = index.narrowWidth(half, beam, graph.beamFactor());
+            int[] found =
+                    GraphSearch.candidates(
+                            graph, query, narrow, half, part.bits(), part.size(), worstScore);
+            if (found != null && count(found, isCompetitive) < half) return found;
+        }
+        return candidates(part, query, k, beam, worstScore);
+    }
+
+    private static int count(int[] rows, IOFunction<Integer, Boolean> test) throws IOException {
+        int count = 0;
+        for (int row : rows) {
+            if (test.apply(row)) count++;
+        }
+        return count;
     }
 
     @Override

@@ -20,6 +20,9 @@ import java.util.List;
 /** The state of one query during a search. Not thread-safe. */
 final class QueryScan {
 
+    /** A minor part has at most one row for this many rows that indexes have already searched. */
+    private static final int MINOR_DIVISOR = 4;
+
     private final float[] query;
     private final Metric metric;
     private final Query.Options options;
@@ -28,6 +31,7 @@ final class QueryScan {
     private final double error;
     private final TopRows top;
     private @Nullable VectorProfile profile;
+    private long indexedRows;
 
     QueryScan(Metric metric, float[] query, Query.Options options) {
         this.metric = metric;
@@ -59,6 +63,16 @@ final class QueryScan {
 
     float worstAcceptableScore() {
         return top.worstAcceptableScore();
+    }
+
+    /** Records that an index has found the candidates of a part. */
+    void countIndexed(SearchedPart part) {
+        indexedRows += part.size();
+    }
+
+    /** See {@link ApproximateIndex#candidatesOfMinorPart}. */
+    boolean isMinor(SearchedPart part) {
+        return part.size() <= indexedRows / MINOR_DIVISOR && Float.isFinite(worstAcceptableScore());
     }
 
     int k() {

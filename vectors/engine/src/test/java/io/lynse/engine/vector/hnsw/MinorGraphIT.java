@@ -1,0 +1,109 @@
+package io.lynse.engine.vector.hnsw;
+
+import static io.lynse.engine.vector.hnsw.HnswFixture.K;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.engine.TestEngine;
+import io.lynse.engine.vector.graph.LoadedGraph;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.collection.CollectionId;
+import io.lynse.model.index.Metric;
+import io.lynse.model.request.Deadline;
+import io.lynse.model.request.QueryControl;
+import io.lynse.model.request.SearchProfile;
+import io.lynse.model.row.ElementType;
+import io.lynse.model.row.Ids;
+import io.lynse.model.search.Query;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** A small graph beside a large one gets a narrow search, unless it has many of the best rows. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MinorGraphIT {
+    private static final int OLD_ROWS = 10_000;
+    private static final int NEW_ROWS = 2_200;
+
+    /** The first new rows are far from all old ones. */
+    private static final int DISTANT_ROWS = 100;
+
+    private final HnswFixture fixture = new HnswFixture();
+    private final float[][] added = fixture.vectors(NEW_ROWS);
+    private TestEngine engine;
+    private CollectionId id;
+
+    @BeforeAll
+    void load(@TempDir Path directory) {
+        engine = new TestEngine(directory);
+        id = engine.create("c", HnswFixture.DIMENSION, ElementType.FLOAT32);
+        engine.add(id, Ids.range(0, OLD_ROWS), fixture.vectors(OLD_ROWS));
+        HnswFixture.build(engine, id, "HNSW-L2");
+        for (int i = 0; i < DISTANT_ROWS; i++) added[i][0] += 30;
+        engine.add(id, Ids.range(OLD_ROWS, NEW_ROWS), added);
+        engine.engine().checkpoint();
+        await().until(() -> engine.engine().indexes().progress(id).linked() == OLD_ROWS + NEW_ROWS);
+    }
+
+    @AfterAll
+    void close() {
+        engine.close();
+    }
+
+    @Test
+    void aSearchVisitsFewerNodesThanWithTheFullBeamInBothGraphs() {
+        long automatic = 0;
+        long full = 0;
+        for (float[] query : fixture.vectors(100)) {
+            automatic += visits(query, 0);
+            full += visits(query, LoadedGraph.BEAM);
+        }
+
+        assertThat(automatic).isLessThan(full * 95 / 100);
+        assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThan(0.98);
+    }
+
+    @Test
+    void everyNewRowIsFoundByItsOwnVector() {
+        for (int i = 0; i < NEW_ROWS; i++) {
+            Ids found = engine.engine().search(id, HnswFixture.nearest(added[i], K)).ids();
+            assertThat(found.toList()).startsWith(Ids.range(OLD_ROWS + i, 1).toList().getFirst());
+        }
+    }
+
+    @Test
+    void allHitsCanComeFromTheSmallGraph() {
+        for (int i = 0; i < DISTANT_ROWS; i++) {
+            Ids found = engine.engine().search(id, HnswFixture.nearest(added[i], K)).ids();
+            assertThat(found.toList())
+                    .hasSize(K)
+                    .isSubsetOf(Ids.range(OLD_ROWS, DISTANT_ROWS).toList());
+        }
+    }
+
+    private long visits(float[] vector, int beam) {
+        var control = new QueryControl();
+        control.startProfile();
+        engine.engine()
+                .search(
+                        id,
+                        new Query(vector, new Query.Options(K, false, beam)),
+                        RequestMemory.unbounded(),
+                        Deadline.after(Duration.ofMinutes(1)).controlledBy(control));
+        List<SearchProfile.Step> steps =
+                Objects.requireNonNull(control.profile()).steps().stream()
+                        .filter(step -> step.operation().equals("dense"))
+                        .toList();
+        assertThat(steps.stream().mapToLong(SearchProfile.Step::parts).sum()).isEqualTo(2);
+        return steps.stream().mapToLong(SearchProfile.Step::rowsRead).sum();
+    }
+}
