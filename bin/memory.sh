@@ -70,6 +70,7 @@ heap_mb() { # MEMORY_MB USER_OPTIONS: unknown memory is 0, and gets the floor
 growth_options() { # HEAP_MB USER_OPTIONS
   case $2 in
     *-Xm[nsx]* | *-XX:*RAM* | *HeapSize=* | *HeapFreeRatio=* | *GCTimeRatio=* | *-XX:+Use*GC*) return 0 ;; # these could conflict
+    *[[:space:]]@* | *VMOptionsFile=*) return 0 ;;
   esac
   cores=$(getconf _NPROCESSORS_ONLN 2>/dev/null) || cores=1
   time_ratio=$((6144 / $1))
@@ -81,19 +82,20 @@ growth_options() { # HEAP_MB USER_OPTIONS
     "-XX:GCTimeRatio=$time_ratio"
 }
 
-# G1's adaptive threshold subtracts the young generation, which fills the free heap. G1 then marks the whole heap after every
-# second collection, even if no object was promoted. A marking leaves at least 35% free, so with a fixed threshold of 70% the
-# next one waits until the old generation has grown.
+# G1's adaptive threshold for concurrent marking (IHOP) subtracts the young generation, which fills the free heap. A marking cycle
+# then follows every second collection, even if no object was promoted. Below its maximum, the heap has at least 35% free after a
+# cycle. With a fixed threshold of 70%, the next cycle therefore waits until the old generation has grown.
 marking_options() { # USER_OPTIONS
   case $1 in
-    *IHOP* | *OccupancyPercent=* | *HeapFreeRatio=*) ;;
+    *IHOP* | *OccupancyPercent=* | *HeapFreeRatio=* | *-Xmn* | *NewSize* | *NewRatio=*) ;;
+    *[[:space:]]@* | *VMOptionsFile=*) ;; # the file may set those options
     *) printf '%s ' -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 ;;
   esac
 }
 
 # The options of bin/lynse. Direct memory gets an eighth of the memory.
 memory_options() { # MEMORY_MB
-  user_options="${LYNSE_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
+  user_options=" ${LYNSE_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   heap=$(heap_mb "$1" "$user_options") direct_mb=$(($1 / 8))
   [ "$direct_mb" -ge 2048 ] || direct_mb=2048
   case $user_options in

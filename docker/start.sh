@@ -6,7 +6,7 @@ system=Linux
 . ./memory.sh
 
 # The JVM reads these variables first, so a size on the command line would override them.
-user_options=" ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
+user_options=" ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}"
 memory=$(memory_mb)
 heap=$(heap_mb "$memory" "$user_options")
 case $user_options in
@@ -15,10 +15,7 @@ case $user_options in
   *-Xm[ns]* | *HeapSize=* | *-XX:*RAM*) options=-XX:MaxRAMPercentage=$(((heap * 100 + memory - 1) / memory)) ;;
   *) options="-Xmx${heap}m $(growth_options "$heap" "$user_options")" ;;
 esac
-case $user_options in
-  *[[:space:]]@* | *-XX:VMOptionsFile=*) ;; # the file may tune the collector
-  *) options="$options $(marking_options "$user_options")" ;;
-esac
+options="$options $(marking_options "$user_options")"
 # shellcheck disable=SC2086 # several options in one variable
 set -- java @jvm.options $options -jar app.jar "$@"
 

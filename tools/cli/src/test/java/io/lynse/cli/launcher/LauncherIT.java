@@ -402,7 +402,9 @@ class LauncherIT {
     @CsvSource({
         "-Xmx1g,true",
         "-XX:InitiatingHeapOccupancyPercent=40,false",
-        "-XX:MinHeapFreeRatio=10,false"
+        "-XX:MinHeapFreeRatio=10,false",
+        "-Xmn200m,false",
+        "@options,false"
     })
     void fixesTheMarkingThresholdUnlessTheUserTunesIt(String option, boolean fixed)
             throws Exception {

@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
  */
 final class LinkRepair {
 
+    /** Narrower than the default beam of searches, which gives them a margin. */
+    private static final int BEAM_MAX = 40;
+
     /** A repair can replace a link that another node needs, so the first step is repeated. */
     private static final int ROUNDS_MAX = 4;
 
@@ -31,7 +34,7 @@ final class LinkRepair {
     LinkRepair(Links links, BuildThreads<NodeLinker> threads, int buildBeam) {
         this.links = links;
         this.threads = threads;
-        beam = Math.min(buildBeam, LoadedGraph.NARROW_BEAM);
+        beam = Math.min(buildBeam, BEAM_MAX);
         incoming = new int[links.rows()];
         for (int node = 0; node < links.rows(); node++) {
             for (int neighbor : links.neighbors(0, node)) incoming[neighbor]++;

@@ -45,16 +45,7 @@ public record HnswIndex(GraphSpec graph, int beam) {
      * @param factor see {@link SegmentGraph#beamFactor}
      */
     public int width(int k, int requested, double factor) {
-        return width(k, requested, factor, LoadedGraph.BEAM);
-    }
-
-    /** Like {@link #width}, but an automatic beam starts from {@link LoadedGraph#NARROW_BEAM}. */
-    public int narrowWidth(int k, int requested, double factor) {
-        return width(k, requested, factor, LoadedGraph.NARROW_BEAM);
-    }
-
-    private int width(int k, int requested, double factor, int automatic) {
-        int least = beam != AUTOMATIC ? beam : (int) (factor * Math.max(automatic, 2.0 * k));
+        int least = beam != AUTOMATIC ? beam : (int) (factor * Math.max(LoadedGraph.BEAM, 2.0 * k));
         return Math.max(k, Math.max(requested, least));
     }
 
