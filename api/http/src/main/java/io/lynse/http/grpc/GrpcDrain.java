@@ -5,8 +5,9 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Drains the gRPC ports together with Tomcat's. If the phase times out, {@link GrpcServer} cancels
- * the remaining calls in a later one, while the engine is still open. It also opens the optional
- * ports, because its phase starts after Tomcat's.
+ * the remaining calls in a later one, while the engine is still open.
+ *
+ * <p>This phase starts after Tomcat's, so its start opens the optional ports.
  */
 public final class GrpcDrain implements SmartLifecycle {
     private final GrpcServer server;

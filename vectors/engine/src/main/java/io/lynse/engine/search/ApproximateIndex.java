@@ -33,7 +33,7 @@ public interface ApproximateIndex {
      * Like {@link #candidates}, for a <em>minor</em> part: one that is much smaller than the parts
      * that were already searched, and so has few of the best rows.
      *
-     * @param isCompetitive tests whether a row beats the worst score
+     * @param isCompetitive tests whether a row can enter the result
      */
     default int @Nullable [] candidatesOfMinorPart(
             SearchedPart part,

@@ -25,6 +25,9 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     /** Scanning the code of one selected row takes as long as scanning this many rows. */
     private static final int ROWS_PER_CODE = 2;
 
+    /** Still wider than the beam with which a build checks that a row is found by its vector. */
+    private static final int NARROW_BEAM = 48;
+
     @Override
     public int @Nullable [] candidates(
             SearchedPart part, float[] query, int k, int beam, float worstScore)
@@ -39,7 +42,10 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
     }
 
-    /** Searches for half of k with a narrow beam, and in full only if all those rows are needed. */
+    /**
+     * Searches for half of k with a narrow beam, and in full only if all those rows can enter the
+     * result. The result is approximate already, so an exact scan gets no preference.
+     */
     @Override
     public int @Nullable [] candidatesOfMinorPart(
             SearchedPart part,
@@ -49,20 +55,19 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
             float worstScore,
             IOFunction<Integer, Boolean> isCompetitive)
             throws IOException {
-        int width = width(part, k, beam);
         SegmentGraph graph = graph(part.part());
-        if (graph != null
-                && graph.hasLinks()
-                && usesGraph(part, width)
-                && part.size() > GraphSearch.expectedVisits(width)) {
-            int half = Math.ceilDiv(k, 2);
-            int narrow = index.narrowWidth(half, beam, graph.beamFactor());
-            int[] found =
-                    GraphSearch.candidates(
-                            graph, query, narrow, half, part.bits(), part.size(), worstScore);
-            if (found != null && count(found, isCompetitive) < half) return found;
-        }
-        return candidates(part, query, k, beam, worstScore);
+        if (graph == null || !graph.hasLinks() || !index.isAutomatic(beam))
+            return candidates(part, query, k, beam, worstScore);
+        int half = Math.ceilDiv(k, 2);
+        int narrow = (int) (graph.beamFactor() * Math.max(NARROW_BEAM, 2.0 * half));
+        int[] found =
+                GraphSearch.isCodeScanFaster(narrow, part.size(), part.part().size())
+                        ? null
+                        : GraphSearch.candidates(
+                                graph, query, narrow, half, part.bits(), part.size(), worstScore);
+        return found == null || count(found, isCompetitive) < half
+                ? found
+                : candidates(part, query, k, beam, worstScore);
     }
 
     private static int count(int[] rows, IOFunction<Integer, Boolean> test) throws IOException {

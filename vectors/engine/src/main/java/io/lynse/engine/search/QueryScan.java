@@ -20,7 +20,7 @@ import java.util.List;
 /** The state of one query during a search. Not thread-safe. */
 final class QueryScan {
 
-    /** A minor part has at most one row for this many rows that indexes have already searched. */
+    /** A minor part has at most a quarter of the rows that indexes have already searched. */
     private static final int MINOR_DIVISOR = 4;
 
     private final float[] query;

@@ -27,9 +27,6 @@ public final class LoadedGraph {
     /** The default beam width, for which {@link #beamFactor} is measured. */
     public static final int BEAM = 64;
 
-    /** The narrowest default beam. {@link LinkRepair} lets it find each node by its own vector. */
-    public static final int NARROW_BEAM = 40;
-
     /** C2 compiles a method with a loop after 2,000 calls. */
     private static final int WARM_UP_SEARCHES = 2_500;
 

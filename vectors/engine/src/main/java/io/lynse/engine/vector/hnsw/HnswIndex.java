@@ -49,6 +49,11 @@ public record HnswIndex(GraphSpec graph, int beam) {
         return Math.max(k, Math.max(requested, least));
     }
 
+    /** Returns whether neither the index nor the request's nprobe sets a beam. */
+    public boolean isAutomatic(int requested) {
+        return beam == AUTOMATIC && requested == 0;
+    }
+
     /** Values beyond the limits of the graph are lowered, because DiskANN modes accept them. */
     private static GraphSpec diskAnn(Metric metric, IndexParameters parameters) {
         int cap = parameters.intValue(IndexParameter.MAX_DEGREE, Integer.MAX_VALUE);

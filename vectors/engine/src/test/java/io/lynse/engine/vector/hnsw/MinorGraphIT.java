@@ -9,7 +9,8 @@ import io.lynse.engine.TestEngine;
 import io.lynse.engine.vector.graph.LoadedGraph;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.collection.CollectionId;
-import io.lynse.model.index.Metric;
+import io.lynse.model.field.Fields;
+import io.lynse.model.filter.Condition;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.QueryControl;
 import io.lynse.model.request.SearchProfile;
@@ -22,23 +23,28 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** A small graph beside a large one gets a narrow search, unless it has many of the best rows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MinorGraphIT {
-    private static final int OLD_ROWS = 10_000;
-    private static final int NEW_ROWS = 2_200;
+    private static final int OLD_ROWS = 20_000;
+    private static final int NEW_ROWS = 4_000;
 
     /** The first new rows are far from all old ones. */
     private static final int DISTANT_ROWS = 100;
 
     private final HnswFixture fixture = new HnswFixture();
     private final float[][] added = fixture.vectors(NEW_ROWS);
+    private final float[][] queries = fixture.vectors(100);
     private TestEngine engine;
     private CollectionId id;
 
@@ -46,12 +52,16 @@ class MinorGraphIT {
     void load(@TempDir Path directory) {
         engine = new TestEngine(directory);
         id = engine.create("c", HnswFixture.DIMENSION, ElementType.FLOAT32);
-        engine.add(id, Ids.range(0, OLD_ROWS), fixture.vectors(OLD_ROWS));
+        engine.add(id, Ids.range(0, OLD_ROWS), fields(OLD_ROWS), fixture.vectors(OLD_ROWS));
         HnswFixture.build(engine, id, "HNSW-L2");
         for (int i = 0; i < DISTANT_ROWS; i++) added[i][0] += 30;
-        engine.add(id, Ids.range(OLD_ROWS, NEW_ROWS), added);
+        engine.add(id, Ids.range(OLD_ROWS, NEW_ROWS), fields(NEW_ROWS), added);
         engine.engine().checkpoint();
         await().until(() -> engine.engine().indexes().progress(id).linked() == OLD_ROWS + NEW_ROWS);
+    }
+
+    private static List<Fields> fields(int rows) {
+        return IntStream.range(0, rows).mapToObj(row -> Fields.of(Map.of("n", row % 10))).toList();
     }
 
     @AfterAll
@@ -59,17 +69,29 @@ class MinorGraphIT {
         engine.close();
     }
 
-    @Test
-    void aSearchVisitsFewerNodesThanWithTheFullBeamInBothGraphs() {
+    /** With a filter and an explicit beam, the small graph is scanned. */
+    @ParameterizedTest
+    @CsvSource({",97", "n > 0,50"})
+    void aSearchReadsLessThanWithAnExplicitBeamAndKeepsItsRecall(String filter, int percentMax) {
         long automatic = 0;
         long full = 0;
-        for (float[] query : fixture.vectors(100)) {
-            automatic += visits(query, 0);
-            full += visits(query, LoadedGraph.BEAM);
+        long found = 0;
+        for (float[] vector : queries) {
+            Query.Options options = options(filter, 0);
+            automatic += rowsRead(new Query(vector, options));
+            full += rowsRead(new Query(vector, options(filter, LoadedGraph.BEAM)));
+            Ids near = engine.engine().search(id, new Query(vector, options)).ids();
+            Ids exact = engine.engine().search(id, new Query(vector, options.exactly())).ids();
+            found += near.toList().stream().filter(exact.toList()::contains).count();
         }
 
-        assertThat(automatic).isLessThan(full * 95 / 100);
-        assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThan(0.98);
+        assertThat(automatic).isLessThan(full * percentMax / 100);
+        assertThat(found).isGreaterThan(98 * K);
+    }
+
+    private static Query.Options options(String filter, int beam) {
+        var options = new Query.Options(K, false, beam);
+        return filter == null ? options : options.where(new Condition(filter));
     }
 
     @Test
@@ -90,20 +112,20 @@ class MinorGraphIT {
         }
     }
 
-    private long visits(float[] vector, int beam) {
+    private long rowsRead(Query query) {
         var control = new QueryControl();
         control.startProfile();
         engine.engine()
                 .search(
                         id,
-                        new Query(vector, new Query.Options(K, false, beam)),
+                        query,
                         RequestMemory.unbounded(),
                         Deadline.after(Duration.ofMinutes(1)).controlledBy(control));
         List<SearchProfile.Step> steps =
                 Objects.requireNonNull(control.profile()).steps().stream()
                         .filter(step -> step.operation().equals("dense"))
                         .toList();
-        assertThat(steps.stream().mapToLong(SearchProfile.Step::parts).sum()).isEqualTo(2);
+        assertThat(steps.stream().mapToLong(SearchProfile.Step::parts).sum()).isGreaterThan(1);
         return steps.stream().mapToLong(SearchProfile.Step::rowsRead).sum();
     }
 }

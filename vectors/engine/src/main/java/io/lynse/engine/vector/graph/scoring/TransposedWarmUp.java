@@ -18,7 +18,7 @@ import java.lang.management.ManagementFactory;
  */
 public final class TransposedWarmUp {
 
-    /** Two columns per group are the cheapest block that takes every branch of the kernel. */
+    /** A block with two columns per group is the cheapest that takes every branch. */
     private static final int WORDS = 2 * CodeKernel.LANES;
 
     /** Ends the warm-up on a CPU for which C2 cannot remove the boxes. */

@@ -13,7 +13,7 @@ import java.util.concurrent.CancellationException;
 
 class TransposedWarmUpIT {
 
-    /** The compiler blocks the child, so the result does not depend on the machine's load. */
+    /** With {@code -Xbatch}, the child waits for each compilation, whatever the machine's load. */
     @Test
     void compilesTheKernelForLongRowsAlsoAfterACancellation() throws Exception {
         Process child = ChildJvm.start(List.of("-Xbatch"), TransposedWarmUpIT.class, 64);
