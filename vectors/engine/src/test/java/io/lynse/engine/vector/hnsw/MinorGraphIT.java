@@ -18,6 +18,7 @@ import io.lynse.model.row.ElementType;
 import io.lynse.model.row.Ids;
 import io.lynse.model.search.Query;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,8 +61,10 @@ class MinorGraphIT {
         await().until(() -> engine.engine().indexes().progress(id).linked() == OLD_ROWS + NEW_ROWS);
     }
 
-    private static List<Fields> fields(int rows) {
-        return IntStream.range(0, rows).mapToObj(row -> Fields.of(Map.of("n", row % 10))).toList();
+    private static List<@Nullable Fields> fields(int rows) {
+        return IntStream.range(0, rows)
+                .<@Nullable Fields>mapToObj(row -> Fields.of(Map.of("n", row % 10)))
+                .toList();
     }
 
     @AfterAll
@@ -72,7 +75,8 @@ class MinorGraphIT {
     /** With a filter and an explicit beam, the small graph is scanned. */
     @ParameterizedTest
     @CsvSource({",97", "n > 0,50"})
-    void aSearchReadsLessThanWithAnExplicitBeamAndKeepsItsRecall(String filter, int percentMax) {
+    void aSearchReadsLessThanWithAnExplicitBeamAndKeepsItsRecall(
+            @Nullable String filter, int percentMax) {
         long automatic = 0;
         long full = 0;
         long found = 0;
@@ -89,7 +93,7 @@ class MinorGraphIT {
         assertThat(found).isGreaterThan(98 * K);
     }
 
-    private static Query.Options options(String filter, int beam) {
+    private static Query.Options options(@Nullable String filter, int beam) {
         var options = new Query.Options(K, false, beam);
         return filter == null ? options : options.where(new Condition(filter));
     }
