@@ -82,14 +82,14 @@ growth_options() { # HEAP_MB USER_OPTIONS
     "-XX:GCTimeRatio=$time_ratio"
 }
 
-# G1's adaptive threshold for concurrent marking (IHOP) subtracts the young generation, which fills the free heap. A marking cycle
-# then follows every second collection, even if no object was promoted. Below its maximum, the heap has at least 35% free after a
-# cycle. With a fixed threshold of 70%, the next cycle therefore waits until the old generation has grown.
-marking_options() { # USER_OPTIONS
+# G1 starts a marking cycle when the old generation exceeds 85% of the heap minus the young generation, which can take 60%. A cycle
+# would then follow every second collection, even if no object was promoted. A smaller young generation prevents that. A fixed
+# threshold would too, but it starts too late on a full heap, which causes full collections.
+young_options() { # USER_OPTIONS
   case $1 in
-    *IHOP* | *OccupancyPercent=* | *HeapFreeRatio=* | *-Xmn* | *NewSize* | *NewRatio=*) ;;
+    *-Xmn* | *NewSize* | *NewRatio=*) ;;
     *[[:space:]]@* | *VMOptionsFile=*) ;; # the file may set those options
-    *) printf '%s ' -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 ;;
+    *) printf '%s ' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=20 ;;
   esac
 }
 
@@ -106,6 +106,6 @@ memory_options() { # MEMORY_MB
     *) printf '%s ' "-Xmx${heap}m" ;;
   esac
   growth_options "$heap" "$user_options"
-  marking_options "$user_options"
+  young_options "$user_options"
   printf '%s\n' "-XX:MaxDirectMemorySize=${direct_mb}m"
 }

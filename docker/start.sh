@@ -15,7 +15,7 @@ case $user_options in
   *-Xm[ns]* | *HeapSize=* | *-XX:*RAM*) options=-XX:MaxRAMPercentage=$(((heap * 100 + memory - 1) / memory)) ;;
   *) options="-Xmx${heap}m $(growth_options "$heap" "$user_options")" ;;
 esac
-options="$options $(marking_options "$user_options")"
+options="$options $(young_options "$user_options")"
 # shellcheck disable=SC2086 # several options in one variable
 set -- java @jvm.options $options -jar app.jar "$@"
 

@@ -401,18 +401,18 @@ class LauncherIT {
     @ParameterizedTest
     @CsvSource({
         "-Xmx1g,true",
-        "-XX:InitiatingHeapOccupancyPercent=40,false",
-        "-XX:MinHeapFreeRatio=10,false",
+        "-XX:G1NewSizePercent=30,false",
+        "-XX:NewRatio=2,false",
         "-Xmn200m,false",
         "@options,false"
     })
-    void fixesTheMarkingThresholdUnlessTheUserTunesIt(String option, boolean fixed)
+    void limitsTheYoungGenerationUnlessTheUserSizesIt(String option, boolean limited)
             throws Exception {
         var environment = Map.of("JDK_JAVA_OPTIONS", option);
         assertThat(run(home.resolve("bin/lynse"), environment, List.of("serve")).out)
                 .contains("-jar")
-                .filteredOn("-XX:-G1UseAdaptiveIHOP"::equals)
-                .hasSize(fixed ? 1 : 0);
+                .filteredOn("-XX:G1MaxNewSizePercent=20"::equals)
+                .hasSize(limited ? 1 : 0);
     }
 
     @Test
