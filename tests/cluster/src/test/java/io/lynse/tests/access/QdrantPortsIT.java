@@ -137,7 +137,7 @@ class QdrantPortsIT {
                                             ports.get(0),
                                             properties));
             try {
-                while (!started.isDone() && !accepts(ports.get(1))) Thread.sleep(1);
+                await().pollInterval(Duration.ofMillis(5)).until(() -> accepts(ports.get(1)));
                 assertThat(accepts(ports.get(2))).isTrue();
             } finally {
                 started.get().close();
