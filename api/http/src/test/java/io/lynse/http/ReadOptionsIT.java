@@ -136,6 +136,14 @@ class ReadOptionsIT {
     }
 
     @Test
+    void theErrorForAMissingRowIsMarkedAsUnconfirmedToo() {
+        Request missing = () -> server.json("/read_by_only_id", "{" + C + ",\"id\":404}");
+
+        assertThat(missing.send().statusCode()).isEqualTo(400);
+        assertUnconfirmedHeader(missing);
+    }
+
+    @Test
     void writesIgnoreReadOptions() {
         HttpResponse<byte[]> response =
                 server.json(

@@ -5,6 +5,7 @@ import io.lynse.http.error.ErrorCodes;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.http.error.LogErrors;
+import io.lynse.model.request.ReadContext;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -39,6 +40,8 @@ final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
             HttpServletResponse response,
             @Nullable Object handler,
             Exception failure) {
+        if (request.getAttribute(ReadContext.class.getName()) instanceof ReadContext reading)
+            ReadOptions.markIfUnconfirmed(reading, response);
         try {
             switch (failure) {
                 case NoHandlerFoundException _,

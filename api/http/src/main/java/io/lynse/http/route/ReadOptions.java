@@ -136,11 +136,16 @@ public final class ReadOptions {
     public static void setHeaders(ReadContext readContext, HttpServletResponse response) {
         if (RunningQuery.currentControl().profile() instanceof SearchProfile profile)
             PlanHeader.set(profile, response);
-        readContext.unconfirmed().ifPresent(reason -> response.setHeader(UNCONFIRMED, reason));
+        markIfUnconfirmed(readContext, response);
         if (readContext.allowsPartial() && !readContext.coverage().missing().isEmpty()) {
             response.setHeader(
                     PARTIAL, String.join(", ", readContext.coverage().missing().keySet()));
         }
+    }
+
+    /** An error needs the mark too, because "does not exist" can be as stale as a result. */
+    public static void markIfUnconfirmed(ReadContext readContext, HttpServletResponse response) {
+        readContext.unconfirmed().ifPresent(reason -> response.setHeader(UNCONFIRMED, reason));
     }
 
     /** Returns the {@code coverage} object of a search that allows a partial result. */

@@ -142,6 +142,8 @@ final class Dispatcher implements AutoCloseable {
                     documents.embed(
                             request, purpose, call, model -> run(api.recordModel(), model, call));
             response = run(operation, embedded, call);
+        } finally {
+            ReadOptions.markIfUnconfirmed(call.reading(), out);
         }
         activity.recordRows(upsertedRows(request));
         ReadOptions.setHeaders(call.reading(), out);
