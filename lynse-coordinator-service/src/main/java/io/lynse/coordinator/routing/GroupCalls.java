@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -30,6 +31,8 @@ import java.util.function.Function;
  * define the retry policies.
  */
 public final class GroupCalls implements AutoCloseable {
+
+    private static final long CLOSE_WAIT_MILLIS = 200;
 
     private final NodeCaller caller;
     private final GroupReads reads;
@@ -285,6 +288,13 @@ public final class GroupCalls implements AutoCloseable {
     @Override
     public void close() {
         caller.close();
+        threads.shutdown();
+        try {
+            // A small read can run the engine on these threads, and an interrupt closes its files.
+            var _ = threads.awaitTermination(CLOSE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
         threads.shutdownNow();
     }
 }

@@ -122,17 +122,14 @@ final class GroupReads {
             switch (attempts.next(group, this::isUnresponsive, refresher.noPromotionReason())) {
                 case Next.Read(MemberImage member, Epoch epoch) -> {
                     target = member;
-                    ReadConsistency required =
-                            attempts.requirement() == Requirement.STRONG
-                                    ? ReadConsistency.STRONG
-                                    : ReadConsistency.DEFAULT;
+                    ReadConsistency required = consistency(attempts, route);
                     var fence = new ReadFence(id, epoch, required);
                     switch (hasFailed
                             ? calls.call(member, fence)
                             : calls.callHedged(member, fence)) {
                         case ReadOutcome.Succeeded<T>(T result, MemberImage served) -> {
                             recordServed(group, route, served);
-                            if (required == ReadConsistency.DEFAULT) {
+                            if (required != ReadConsistency.STRONG) {
                                 authority
                                         .quorumHealth()
                                         .staleImageReason()
@@ -212,6 +209,15 @@ final class GroupReads {
                             : caller.image();
             if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
         }
+    }
+
+    /**
+     * A read without a route prefers the primary, and may decide what a write changes. It never
+     * relies on a lease, which depends on clocks.
+     */
+    private static ReadConsistency consistency(ReadAttempts attempts, @Nullable Route route) {
+        if (attempts.requirement() == Requirement.STRONG) return ReadConsistency.STRONG;
+        return route == null ? ReadConsistency.DEFAULT : ReadConsistency.LEASED;
     }
 
     private void recordServed(ShardGroupImage group, @Nullable Route route, MemberImage member) {

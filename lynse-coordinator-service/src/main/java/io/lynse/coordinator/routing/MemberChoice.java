@@ -15,11 +15,9 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The member that served the previous step or page.
- *   <li>For a search, the primary, which needs no confirmation from another member. A log query
- *       that reaches the object store also uses the primary, so that only one node caches the
- *       group's blocks.
- *   <li>The member in this process, unless all coordinators must choose the same member, as for the
- *       pages of an approximate search.
+ *   <li>The member in this process. A log query that reaches the object store skips it, so that
+ *       only one node caches the group's blocks.
+ *   <li>For such a query or an approximate search, the primary, on which all coordinators agree.
  *   <li>The first member by rendezvous hashing. An approximate search hashes its vector, and a read
  *       from the object store its group. Other reads hash a random key, and take the less busy of
  *       the first two members.
@@ -30,11 +28,8 @@ final class MemberChoice {
     private static final int SLOW_FACTOR = 3;
     private static final long SLOW_MARGIN_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** An exact read leaves its home early, so that one coordinator can use all machines. */
-    private static final int EXACT_MARGIN_CALLS = 1;
-
-    /** Random imbalance must not move a read whose result depends on its member. */
-    private static final int AFFINITY_MARGIN_CALLS = 8;
+    /** Random imbalance must not move a read, because forwarding costs more than a small read. */
+    private static final int BUSY_MARGIN_CALLS = 16;
 
     private MemberChoice() {}
 
@@ -42,6 +37,7 @@ final class MemberChoice {
      * An in-sync member, as this coordinator sees it.
      *
      * @param ready false if it is unresponsive, draining, lagging or cold
+     * @param local whether it runs in this process, and the read may prefer it for that
      * @param calls the calls in flight from this coordinator
      * @param latencyNanos its latest known latency, or 0 if it has never served such a read
      * @param current whether that latency was measured recently
@@ -71,7 +67,7 @@ final class MemberChoice {
 
     /**
      * @param previous the address of the member that served the previous step or page, or null
-     * @param primary the primary if the read prefers it, otherwise null
+     * @param primary the primary if the read prefers it to other remote members, otherwise null
      */
     record Read(
             Affinity affinity,
@@ -120,10 +116,7 @@ final class MemberChoice {
         Candidate home = ready.getFirst();
         for (Candidate each : ready) {
             if (each.member.uri().equals(read.previous())) return each;
-            if (each.local && read.affinity() == Affinity.NONE) home = each;
-        }
-        for (Candidate each : ready) {
-            if (each.member.equals(read.primary())) return each;
+            if (each.local || (!home.local && each.member.equals(read.primary()))) home = each;
         }
         return home;
     }
@@ -137,10 +130,7 @@ final class MemberChoice {
 
     private static boolean isBusier(Candidate home, Candidate other, Read read) {
         if (isDrawn(home, read)) return home.calls > other.calls;
-        boolean hasAffinity =
-                read.affinity() != Affinity.NONE || home.member.uri().equals(read.previous());
-        return home.calls
-                > 2 * other.calls + (hasAffinity ? AFFINITY_MARGIN_CALLS : EXACT_MARGIN_CALLS);
+        return home.calls > 2 * other.calls + BUSY_MARGIN_CALLS;
     }
 
     /**

@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Remembers the approximate searches that did not run on the primary, so that their later pages
- * follow them. The table has a fixed size, and a collision replaces the older search. Thread-safe.
+ * Remembers the approximate searches that did not run on their usual member, so that their later
+ * pages follow them. The table has a fixed size, and a collision replaces the older search.
+ * Thread-safe.
  */
 final class MovedSearches {
     private static final int SLOTS = 1 << 14;

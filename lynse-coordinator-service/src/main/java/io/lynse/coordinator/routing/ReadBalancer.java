@@ -6,6 +6,7 @@ import io.lynse.coordinator.routing.MemberChoice.Choice;
 import io.lynse.coordinator.routing.ReadKind.ApproximateSearch;
 import io.lynse.coordinator.routing.ReadKind.Workload;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.request.ReadContext;
@@ -30,10 +31,9 @@ final class ReadBalancer {
     private static final long HEDGE_DELAY_MIN_NANOS = Duration.ofMillis(20).toNanos();
 
     /**
-     * A replica needs the primary's confirmation, so it cannot hide a short pause of the primary.
-     * It is also cold, because it serves few searches.
+     * The second member of a search is often cold, and rarely answers sooner after a short pause.
      */
-    private static final long PRIMARY_SEARCH_DELAY_MIN_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long SEARCH_HEDGE_DELAY_MIN_NANOS = Duration.ofMillis(200).toNanos();
 
     private final ReadRouting routing;
     private final FailureReports failureReports;
@@ -60,6 +60,7 @@ final class ReadBalancer {
     final class Route {
         private final ShardGroupId group;
         private final MemberImage primary;
+        private final List<ReplicaImage> replicas;
         private final List<MemberImage> members;
         private final ReadKind kind;
         private final ReadContext context;
@@ -73,6 +74,7 @@ final class ReadBalancer {
                 ReadContext context) {
             this.group = image.id();
             this.primary = image.primary();
+            this.replicas = image.replicas();
             this.members = members;
             this.kind = kind;
             this.context = context;
@@ -97,7 +99,7 @@ final class ReadBalancer {
                                                 image,
                                                 member,
                                                 search == null ? null : search.collection());
-                boolean local = routing.isLocal().test(member.uri());
+                boolean local = kind.workload() != Workload.REMOTE_EVENTS && isLocal(member);
                 candidates.add(load(member).candidate(member, ready, local, kind.workload(), now));
             }
             return candidates;
@@ -119,7 +121,7 @@ final class ReadBalancer {
                         Affinity.NONE,
                         ThreadLocalRandom.current().nextLong(),
                         last == null ? null : last.member(),
-                        kind.workload() == Workload.SEARCH ? primary : null);
+                        null);
             }
             if (last != null && Objects.equals(last.affinityKey(), search.key()))
                 return new MemberChoice.Read(
@@ -129,6 +131,21 @@ final class ReadBalancer {
                     search.key(),
                     moved.find(group, search, now),
                     primary);
+        }
+
+        private boolean isLocal(MemberImage member) {
+            return routing.isLocal().test(member.uri());
+        }
+
+        /**
+         * Returns the member that serves this coordinator's approximate searches if it can. A stale
+         * local member counts, because it may rejoin between two pages.
+         */
+        private MemberImage searchHome() {
+            for (ReplicaImage replica : replicas) {
+                if (isLocal(replica.member())) return replica.member();
+            }
+            return primary;
         }
 
         /** Is equal on all coordinators, so they replace an unready primary by the same member. */
@@ -164,8 +181,8 @@ final class ReadBalancer {
                 if (own > 0) high = Math.min(high, own);
             }
             long min =
-                    kind.workload() == Workload.SEARCH && first().equals(primary)
-                            ? PRIMARY_SEARCH_DELAY_MIN_NANOS
+                    kind.workload() == Workload.SEARCH && first().equals(searchHome())
+                            ? SEARCH_HEDGE_DELAY_MIN_NANOS
                             : HEDGE_DELAY_MIN_NANOS;
             return high == Long.MAX_VALUE ? 0 : Math.max(min, 2 * high);
         }
@@ -190,12 +207,12 @@ final class ReadBalancer {
             }
             context.recordRead(group, new LastRead(member.uri(), search.key()));
             long now = nanos.getAsLong();
-            if (member.equals(primary)) {
+            if (member.equals(searchHome())) {
                 moved.remove(group, search);
             } else if (context.isLaterPage()
                     || !member.uri().equals(moved.find(group, search, now))) {
-                // Repeating the first page does not renew the entry, so the search returns to the
-                // member that the other coordinators use.
+                // Repeating the first page does not renew the entry, so the search returns to its
+                // usual member.
                 moved.put(group, search, member.uri(), now);
             }
         }

@@ -71,6 +71,7 @@ import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErasureWire;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.MemberSearches;
 import io.lynse.wire.ReshardWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
@@ -139,7 +140,7 @@ public final class ShardClient {
     private final @Nullable LocalChannels local;
     private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
     private final NodeCalls calls;
-    private final LocalReads localRows;
+    private final LocalReads localReads;
     private final DeclarationSender declarations;
 
     /**
@@ -150,7 +151,7 @@ public final class ShardClient {
         this.address = address;
         this.transports = transports;
         this.calls = new NodeCalls(address, transports);
-        this.localRows = new LocalReads(local, address.member());
+        this.localReads = new LocalReads(local, address.member());
         this.declarations = new DeclarationSender(calls);
     }
 
@@ -160,7 +161,7 @@ public final class ShardClient {
 
     /** Returns the client for text, sparse and named-field searches on this node. */
     public SearchClient searches() {
-        return new SearchClient(calls);
+        return new SearchClient(calls, localReads);
     }
 
     /** Returns the client for facets and ordered rows on this node. */
@@ -170,7 +171,7 @@ public final class ShardClient {
 
     /** Returns the client for pages and counts on this node. */
     public PageClient pages() {
-        return new PageClient(calls, localRows);
+        return new PageClient(calls, localReads);
     }
 
     /** Returns the client for blob reads on this node. */
@@ -299,7 +300,12 @@ public final class ShardClient {
                             .setVector(Wire.vector(query.vector()))
                             .build();
             SearchReply reply =
-                    calls.call(CallErrors.Kind.READ, () -> transports.search(request, deadline));
+                    localReads.searches(query.options().k(), deadline)
+                                    instanceof MemberSearches member
+                            ? member.search(request, deadline)
+                            : calls.call(
+                                    CallErrors.Kind.READ,
+                                    () -> transports.search(request, deadline));
             memory.countHeap(
                     MessageMemory.QUERY_BYTES
                             + MessageMemory.HIT_COPIES * reply.getSerializedSize());
@@ -365,7 +371,7 @@ public final class ShardClient {
             RequestMemory memory,
             Deadline deadline) {
         if (selection instanceof RowSelection.ById(Ids ids)
-                && localRows.source(fence, ids.size(), deadline) instanceof RowSource rows)
+                && localReads.source(fence, ids.size(), deadline) instanceof RowSource rows)
             return rows.read(collection, selection, withVectors, withFields, memory, deadline);
         Condition where = selection instanceof RowSelection.Where(Condition filter) ? filter : null;
         try (var _ = MessageMemory.ofFilter(where, memory)) {

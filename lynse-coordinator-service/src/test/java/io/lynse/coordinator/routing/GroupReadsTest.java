@@ -208,6 +208,15 @@ class GroupReadsTest {
     }
 
     @Test
+    void onlyAReadFromAnyMemberAllowsALease() {
+        read(new ReadContext(Consistency.DEFAULT, From.ANY), _ -> fails(UNAVAILABLE), _ -> "b");
+        assertThat(attempts).endsWith("b LEASED 1");
+
+        read(new ReadContext(Consistency.DEFAULT, From.PRIMARY), _ -> fails(UNAVAILABLE), _ -> "b");
+        assertThat(attempts).endsWith("b DEFAULT 1");
+    }
+
+    @Test
     void unresponsiveMemberIsTriedLast() {
         failureReports.unresponsive().add(A.uri());
         assertThat(read(ReadContext.defaults(), _ -> "a", _ -> "b")).isEqualTo("b");

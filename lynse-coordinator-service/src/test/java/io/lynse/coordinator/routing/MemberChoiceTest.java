@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import java.util.ArrayList;
@@ -30,8 +31,8 @@ class MemberChoiceTest {
             List.of(
                     row("equal members share the reads", "", "", "", "abc"),
                     row("the local member is preferred", "", "local", "", "b"),
-                    row("also with one call in flight", "", "local calls=1", "", "b"),
-                    row("but not if it is clearly busier", "", "local calls=2", "", "ac"),
+                    row("also with calls in flight", "", "local calls=16", "", "b"),
+                    row("but not if it is clearly busier", "", "local calls=17", "", "ac"),
                     row("or if it is not ready", "", "local unready", "", "ac"),
                     row("or slow", "", "local millis=50", "", "ac"),
                     row("or has just failed", "", "local failing", "", "ac"),
@@ -76,37 +77,44 @@ class MemberChoiceTest {
 
     @ParameterizedTest
     @CsvSource({
-        "PREFERRED, calls=8, true",
-        "PREFERRED, calls=9, false",
+        "PREFERRED, calls=16, true",
+        "PREFERRED, calls=17, false",
         "PREFERRED, unready, false",
         "PREFERRED, millis=50, false",
-        "REQUIRED, calls=90, true",
-        "NONE, calls=1, true",
-        "NONE, calls=2, false"
+        "REQUIRED, calls=90, true"
     })
-    void aSearchStaysOnThePrimaryWhileItHasCapacity(
+    void withoutALocalMemberASearchStaysOnThePrimaryWhileItHasCapacity(
             Affinity affinity, String primary, boolean stays) {
         for (long key = 0; key < KEYS; key++) {
             Choice choice =
-                    choose(
-                            members("local", primary, ""),
-                            new Read(affinity, key, null, member("b")));
+                    choose(members("", primary, ""), new Read(affinity, key, null, member("b")));
 
             assertThat(choice.first().equals(member("b"))).isEqualTo(stays);
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(Affinity.class)
+    void theLocalMemberIsPreferredToThePrimary(Affinity affinity) {
+        for (long key = 0; key < KEYS; key++) {
+            Choice choice =
+                    choose(members("", "", "local"), new Read(affinity, key, null, member("b")));
+
+            assertThat(choice.first()).isEqualTo(member("c"));
+        }
+    }
+
     @Test
     void approximateSearchesSpreadEvenlyWithoutAPrimary() {
-        assertThat(shares(members("local", "", ""), Affinity.PREFERRED).values())
+        assertThat(shares(members("", "", ""), Affinity.PREFERRED).values())
                 .hasSize(3)
                 .allSatisfy(share -> assertThat(share).isBetween(75L, 125L));
     }
 
     @Test
-    void allCoordinatorsChooseTheSameMemberForAllPages() {
-        List<Candidate> one = members("local calls=3", "", "calls=7");
-        List<Candidate> other = members("millis=500", "local calls=90", "failing").reversed();
+    void coordinatorsWithoutAMemberChooseTheSameOneForAllPages() {
+        List<Candidate> one = members("calls=3", "", "calls=7");
+        List<Candidate> other = members("millis=500", "calls=90", "failing").reversed();
         for (long key = 0; key < KEYS; key++) {
             Choice laterPage = choose(other, new Read(Affinity.REQUIRED, key, null, null));
             assertThat(choose(one, new Read(Affinity.PREFERRED, key, null, null)).first())
@@ -117,7 +125,7 @@ class MemberChoiceTest {
 
     @Test
     void aFirstPageLeavesASlowOrOverloadedMember() {
-        assertThat(shares(members("millis=50", "calls=20", "calls=1"), Affinity.PREFERRED))
+        assertThat(shares(members("millis=50", "calls=40", "calls=1"), Affinity.PREFERRED))
                 .containsOnlyKeys("c");
     }
 

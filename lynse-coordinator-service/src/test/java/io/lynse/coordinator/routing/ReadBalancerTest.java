@@ -60,10 +60,53 @@ class ReadBalancerTest {
     }
 
     @Test
-    void searchesNeedNoReplica() {
+    void withoutALocalMemberOnlyApproximateSearchesPreferThePrimary() {
         assertThat(searchEach(100)).containsOnly(A);
         assertThat(IntStream.range(0, 100).mapToObj(_ -> read(ReadKind.search(10), context())))
-                .containsOnly(A);
+                .containsOnly(A, B, C);
+    }
+
+    @Test
+    void everyReadOfLocalDataStaysOnItsNode() {
+        for (ReadKind kind :
+                List.of(search(1), ReadKind.search(10), ReadKind.lookup(1), ReadKind.BULK))
+            assertThat(choicesOfEqualNodes(kind)).containsExactly(A, B, C);
+    }
+
+    @Test
+    void laterPagesFollowAFirstPageThatLeftTheLocalMemberForThePrimary() {
+        var routing =
+                new ReadRouting(
+                        From.ANY, B.uri()::equals, (_, member, _) -> !coldIndexes.contains(member));
+        var node = new ReadBalancer(routing, reports, () -> now);
+        coldIndexes.add(B);
+        Route first = Objects.requireNonNull(node.route(GROUP, search(7), context()));
+        first.onServed(first.first());
+        coldIndexes.clear();
+
+        Route second = Objects.requireNonNull(node.route(GROUP, search(7), context().skipping(10)));
+
+        assertThat(List.of(first.first(), second.first())).containsOnly(A);
+    }
+
+    @Test
+    void laterPagesDoNotMoveToALocalMemberThatHasRejoined() {
+        MemberImage local = member("stale");
+        var routing = new ReadRouting(From.ANY, local.uri()::equals, (_, _, _) -> true);
+        var node = new ReadBalancer(routing, reports, () -> now);
+        Objects.requireNonNull(node.route(GROUP, search(7), context())).onServed(A);
+        var rejoined =
+                new ShardGroupImage(
+                        GROUP.id(),
+                        A,
+                        GROUP.epoch(),
+                        2,
+                        List.of(new ReplicaImage(local, ReplicaState.ACTIVE)));
+
+        Route second =
+                Objects.requireNonNull(node.route(rejoined, search(7), context().skipping(10)));
+
+        assertThat(second.first()).isEqualTo(A);
     }
 
     @Test

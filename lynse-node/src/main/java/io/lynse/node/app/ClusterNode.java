@@ -159,7 +159,8 @@ class ClusterNode {
                 NodeAddress.parse(bootstrap.self().uri()),
                 host.server()::localChannel,
                 host.server()::queryEvents,
-                host.server()::rows);
+                host.server()::rows,
+                host.server()::searches);
     }
 
     @Bean

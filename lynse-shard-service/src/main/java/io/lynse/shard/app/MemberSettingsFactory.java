@@ -73,7 +73,8 @@ public record MemberSettingsFactory(ShardSettings shard) {
     }
 
     ReplicationSettings replication() {
-        return MemberDriver.settings(shard.replicationTimeout(), shard.checksumInterval());
+        return MemberDriver.settings(
+                shard.replicationTimeout(), shard.checksumInterval(), shard.readLeases());
     }
 
     CatchUpSettings catchUp() {

@@ -23,6 +23,7 @@ import io.lynse.shard.grpc.transport.ConnectionLimiter;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.grpc.transport.Deadlines;
 import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.wire.MemberSearches;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.ReadFence;
@@ -182,6 +183,15 @@ public final class HostServer implements AutoCloseable {
      */
     public RowSource rows(String member, ReadFence fence) {
         return router.require(member).rows(fence);
+    }
+
+    /**
+     * Returns the searches of a member, for the coordinator of this process.
+     *
+     * @throws io.lynse.error.LynseException Unavailable if the member is not running
+     */
+    public MemberSearches searches(String member) {
+        return router.require(member).searches();
     }
 
     /** Returns the bound port. */

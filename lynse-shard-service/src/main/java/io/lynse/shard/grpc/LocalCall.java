@@ -20,7 +20,7 @@ import java.util.function.Function;
 /**
  * One read call from the coordinator to a member in the same process, without gRPC. It ends like a
  * gRPC call: at its deadline, when the caller's {@link Context} is cancelled, or when the member
- * stops. The handler runs on another thread, so the caller can try another member while the handler
+ * stops. If the handler runs on another thread, the caller can try another member while the handler
  * waits for a hung disk.
  */
 final class LocalCall<T> implements OpenCalls.Abortable {

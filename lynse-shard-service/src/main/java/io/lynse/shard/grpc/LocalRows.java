@@ -1,7 +1,6 @@
 package io.lynse.shard.grpc;
 
 import io.grpc.MethodDescriptor;
-import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.field.FieldBlock;
@@ -14,7 +13,7 @@ import io.lynse.model.page.WholeRowRequest;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.row.Rows;
 import io.lynse.model.row.WholeRow;
-import io.lynse.shard.grpc.transport.StaleEpochCounter;
+import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ShardGrpc;
 
 import java.util.List;
@@ -22,19 +21,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves the reads of rows for the coordinator of this process, without encoding them. Each read is
- * a {@link LocalCall} on its own virtual thread, so a hedge or the deadline ends the caller's wait
- * for a slow disk.
+ * Serves the reads of rows for the coordinator of this process, without encoding them.
  *
  * <p>The stored fields are validated here, while the caller can still try another member.
  *
  * @param confirm checks the read's fence, and waits until the member may serve it
  */
-record LocalRows(
-        RowSource engine,
-        Consumer<Deadline> confirm,
-        OpenCalls calls,
-        StaleEpochCounter staleEpochCounter)
+record LocalRows(RowSource engine, Consumer<Deadline> confirm, ReadFence fence, SmallReads reads)
         implements RowSource {
     @Override
     public Rows read(
@@ -99,12 +92,6 @@ record LocalRows(
                 };
         // The handler writes into the caller's memory, and can outlive the request.
         memory.retain();
-        try {
-            return new LocalCall<T>(calls, deadline, memory::release)
-                    .run(Thread::startVirtualThread, handler, _ -> {});
-        } catch (LynseException failed) {
-            staleEpochCounter.record(method.getFullMethodName(), failed.error());
-            throw failed;
-        }
+        return reads.call(method, fence, deadline, memory::release, handler);
     }
 }

@@ -25,6 +25,7 @@ import io.lynse.shard.transfer.CatchUpSettings;
 import io.lynse.shard.transfer.CheckpointLeases;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
+import io.lynse.wire.MemberSearches;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ReadFence;
@@ -56,6 +57,8 @@ public final class MemberEndpoint implements AutoCloseable {
     private final ReplicaStreams streams;
     private final MemberDriver member;
     private final OpenCalls requests;
+    private final SmallReads smallReads;
+    private final MemberSearches searches;
     private final OpenCalls replicationStreams;
     private final CheckpointLeases checkpointLeases;
     private final Map<String, ServerCallHandler<?, ?>> handlers;
@@ -98,6 +101,11 @@ public final class MemberEndpoint implements AutoCloseable {
                         () -> CredentialStatus.UNKNOWN,
                         staleEpochCounter,
                         responseExecutor);
+        int slots = Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 4, 32);
+        smallReads =
+                new SmallReads(
+                        requests, staleEpochCounter, new InlineReads(slots, System::nanoTime));
+        searches = new LocalSearches(shard.searches(), memoryFactory::forRead, smallReads);
         var files =
                 new CheckpointFilesService(
                         checkpointLeases, member::requirePrimary, transferRate, responseExecutor);
@@ -148,8 +156,12 @@ public final class MemberEndpoint implements AutoCloseable {
         return new LocalRows(
                 engine,
                 own -> member.read(Fences.fence(fence), Fences.consistency(fence), own),
-                requests,
-                staleEpochCounter);
+                fence,
+                smallReads);
+    }
+
+    MemberSearches searches() {
+        return searches;
     }
 
     /** Returns a hash of the member's state, or 0 if the member is stopping. Never blocks. */

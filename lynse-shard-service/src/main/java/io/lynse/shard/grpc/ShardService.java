@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
@@ -96,6 +98,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -250,12 +253,13 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public StreamObserver<Chunk> readTextStatistics(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, SearchTextRequest.parser(), searches::textStatistics);
+        return reads.exchange(
+                reply, SearchTextRequest.parser(), overGrpc(searches::textStatistics));
     }
 
     @Override
     public StreamObserver<Chunk> searchText(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, SearchTextRequest.parser(), searches::searchText);
+        return reads.exchange(reply, SearchTextRequest.parser(), overGrpc(searches::searchText));
     }
 
     @Override
@@ -280,12 +284,14 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public StreamObserver<Chunk> searchSparse(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, SearchSparseRequest.parser(), searches::searchSparse);
+        return reads.exchange(
+                reply, SearchSparseRequest.parser(), overGrpc(searches::searchSparse));
     }
 
     @Override
     public StreamObserver<Chunk> readSparseStatistics(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, SearchSparseRequest.parser(), searches::sparseStatistics);
+        return reads.exchange(
+                reply, SearchSparseRequest.parser(), overGrpc(searches::sparseStatistics));
     }
 
     @Override
@@ -295,18 +301,24 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public StreamObserver<Chunk> scoreRows(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, ScoreRowsRequest.parser(), searches::score);
+        return reads.exchange(reply, ScoreRowsRequest.parser(), overGrpc(searches::score));
     }
 
     @Override
     public StreamObserver<Chunk> searchNamedSparse(StreamObserver<Chunk> reply) {
-        return reads.exchange(reply, SearchSparseRequest.parser(), searches::searchSparse);
+        return reads.exchange(
+                reply, SearchSparseRequest.parser(), overGrpc(searches::searchSparse));
     }
 
     @Override
     public void searchVectorField(SearchVectorFieldRequest request, StreamObserver<Chunk> reply) {
         reads.respondInChunks(
-                request, reply, memory -> searches.searchVectorField(request, memory));
+                request,
+                reply,
+                memory ->
+                        new BulkMessage(
+                                searches.searchVectorField(
+                                        request, memory, Deadlines.untilCancelled())));
     }
 
     @Override
@@ -454,6 +466,16 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
         respond(reply, () -> probes.probe(request));
+    }
+
+    SearchHandlers searches() {
+        return searches;
+    }
+
+    private static <Q> BiFunction<Q, RequestMemory, BulkMessage> overGrpc(
+            SearchHandlers.Handler<Q, MessageLite> handler) {
+        return (request, memory) ->
+                new BulkMessage(handler.handle(request, memory, Deadlines.untilCancelled()));
     }
 
     ProbeHandlers probes() {

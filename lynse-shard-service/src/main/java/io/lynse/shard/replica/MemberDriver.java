@@ -58,7 +58,8 @@ public final class MemberDriver implements AutoCloseable {
     public static final ReplicationSettings SETTINGS =
             settings(
                     ReplicationSettings.DEFAULT.replicationTimeout(),
-                    ReplicationSettings.DEFAULT.checksumInterval());
+                    ReplicationSettings.DEFAULT.checksumInterval(),
+                    ReplicationSettings.DEFAULT.readLeases());
 
     /**
      * The engine holds the full deduplication table. The core caches only enough results to avoid
@@ -88,6 +89,8 @@ public final class MemberDriver implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanos;
     private final SharedConfirmations confirmations;
+    // Separate, so that a read that needs a confirmation never shares the result of a lease.
+    private final SharedConfirmations leasedReads;
     private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final ShutdownHandover shutdown;
     private final CompletableFuture<String> failed = new CompletableFuture<>();
@@ -110,9 +113,10 @@ public final class MemberDriver implements AutoCloseable {
      *
      * @param replicationTimeout how long a replica may make no progress before it is marked stale
      * @param checksumInterval the interval between checksum comparisons
+     * @param readLeases whether members request and grant read leases
      */
     public static ReplicationSettings settings(
-            Duration replicationTimeout, Duration checksumInterval) {
+            Duration replicationTimeout, Duration checksumInterval, boolean readLeases) {
         ReplicationSettings defaults = ReplicationSettings.DEFAULT;
         return new ReplicationSettings(
                 replicationTimeout,
@@ -124,7 +128,8 @@ public final class MemberDriver implements AutoCloseable {
                 checksumInterval,
                 defaults.pendingWritesMax(),
                 DEDUPLICATION_WINDOW,
-                defaults.applyLagMax());
+                defaults.applyLagMax(),
+                readLeases);
     }
 
     private MemberDriver(
@@ -146,6 +151,7 @@ public final class MemberDriver implements AutoCloseable {
         this.timer = timer;
         this.nanos = nanos;
         this.confirmations = new SharedConfirmations(nanos);
+        this.leasedReads = new SharedConfirmations(nanos);
         this.shutdown = new ShutdownHandover(nanos);
     }
 
@@ -331,8 +337,8 @@ public final class MemberDriver implements AutoCloseable {
 
     /**
      * Waits until a read with this fence can be served, that is, until all previously acknowledged
-     * writes are applied. A replica needs a confirmation from its primary. An unconfirmed read sees
-     * whatever is applied.
+     * writes are applied. A replica needs a lease or a confirmation from its primary. An
+     * unconfirmed read sees whatever is applied.
      *
      * @throws LynseException StaleEpoch or NotPrimary; Unavailable if the confirmation times out or
      *     the local data is lost
@@ -349,21 +355,25 @@ public final class MemberDriver implements AutoCloseable {
         if (consistency != Consistency.STRONG && fence.equals(current.member().readableFence())) {
             return;
         }
-        if (consistency == Consistency.DEFAULT && canReadBeforePromotion(fence)) return;
+        boolean leased = consistency == Consistency.LEASED;
+        if (leased && current.member().holdsLease(fence)) return;
+        boolean isDefault = leased || consistency == Consistency.DEFAULT;
+        if (isDefault && canReadBeforePromotion(fence)) return;
         acquireRequestPermit();
         try {
             CompletableFuture<RequestResult> result;
-            if (consistency == Consistency.DEFAULT) {
+            if (isDefault) {
                 result =
-                        confirmations.confirm(
-                                fence,
-                                shared ->
-                                        submitRead(
-                                                current,
-                                                fence,
-                                                consistency,
-                                                READ_CONFIRMATION_TIMEOUT.toNanos(),
-                                                shared));
+                        (leased ? leasedReads : confirmations)
+                                .confirm(
+                                        fence,
+                                        shared ->
+                                                submitRead(
+                                                        current,
+                                                        fence,
+                                                        consistency,
+                                                        READ_CONFIRMATION_TIMEOUT.toNanos(),
+                                                        shared));
             } else {
                 // A strong read waits longer, because a dead replica must first be removed from
                 // the in-sync set.
@@ -561,14 +571,16 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Before shutdown, signals to probing coordinators that another member should be promoted, and
-     * waits for the promotion. Does not wait if no other member is in sync, or if the probes stop.
+     * Before shutdown, returns the read lease, signals to probing coordinators that another member
+     * should be promoted, and waits for the promotion. Does not wait if no other member is in sync,
+     * or if the probes stop.
      *
      * @throws LynseException Unavailable if the member is hung
      */
     public void drain(Duration maxWait) {
         Running current = running;
         if (current == null) return;
+        current.loop().enqueue(new Event.Stopping());
         Deadline deadline = Deadline.after(maxWait);
         shutdown.begin(
                 () -> await(current.loop().submit(current.member()::hasInSyncReplicas), deadline),

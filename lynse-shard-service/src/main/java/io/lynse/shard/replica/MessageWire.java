@@ -25,6 +25,8 @@ import io.lynse.shard.replication.ReplicationMessage.Fenced;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationMessage.Gap;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
+import io.lynse.shard.replication.ReplicationMessage.LeaseHolders;
+import io.lynse.shard.replication.ReplicationMessage.LeaseReturned;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
 import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
@@ -135,17 +137,27 @@ final class MessageWire {
                             .setOutvoted(MemberMessage.Outvoted.newBuilder().setLsn(lsn.value()))
                             .build();
             case Fenced _ -> out.setFenced(MemberMessage.Fenced.getDefaultInstance()).build();
-            case ReadRequest(_, long stream, long round) ->
+            case ReadRequest(_, long stream, long round, boolean lease) ->
                     out.setStream(stream)
-                            .setAskToRead(MemberMessage.AskToRead.newBuilder().setRound(round))
+                            .setAskToRead(
+                                    MemberMessage.AskToRead.newBuilder()
+                                            .setRound(round)
+                                            .setLease(lease))
                             .build();
-            case ReadGrant(_, long stream, long round, var committed) ->
+            case ReadGrant(_, long stream, long round, var committed, boolean lease) ->
                     out.setStream(stream)
                             .setMayRead(
                                     MemberMessage.MayRead.newBuilder()
                                             .setRound(round)
+                                            .setLease(lease)
                                             .setCommitted(committed.value()))
                             .build();
+            case LeaseReturned(_, long stream) ->
+                    out.setStream(stream)
+                            .setLeaseReturned(MemberMessage.LeaseReturned.getDefaultInstance())
+                            .build();
+            case LeaseHolders holders ->
+                    out.setStream(holders.stream()).setLeaseHolders(holders(holders)).build();
             case ConfirmEpoch(_, long stream, long round) ->
                     out.setStream(stream)
                             .setStillPrimary(
@@ -228,13 +240,21 @@ final class MessageWire {
                             message.getCompared().getSound());
             case OUTVOTED -> new Outvoted(fence, stream, new Lsn(message.getOutvoted().getLsn()));
             case FENCED -> new Fenced(fence);
-            case ASK_TO_READ -> new ReadRequest(fence, stream, message.getAskToRead().getRound());
+            case ASK_TO_READ ->
+                    new ReadRequest(
+                            fence,
+                            stream,
+                            message.getAskToRead().getRound(),
+                            message.getAskToRead().getLease());
             case MAY_READ ->
                     new ReadGrant(
                             fence,
                             stream,
                             message.getMayRead().getRound(),
-                            new Lsn(message.getMayRead().getCommitted()));
+                            new Lsn(message.getMayRead().getCommitted()),
+                            message.getMayRead().getLease());
+            case LEASE_RETURNED -> new LeaseReturned(fence, stream);
+            case LEASE_HOLDERS -> holders(fence, stream, message.getLeaseHolders());
             case STILL_PRIMARY ->
                     new ConfirmEpoch(fence, stream, message.getStillPrimary().getRound());
             case CONFIRMED -> new Confirmed(fence, stream, message.getConfirmed().getRound());
@@ -254,6 +274,28 @@ final class MessageWire {
      */
     static MemberImage member(String uri, String nodeId) {
         return new MemberImage(uri, nodeId.isEmpty() ? null : new NodeId(nodeId));
+    }
+
+    private static MemberMessage.LeaseHolders holders(LeaseHolders holders) {
+        var out = MemberMessage.LeaseHolders.newBuilder().setGroupVersion(holders.version());
+        for (MemberImage member : holders.members()) {
+            NodeId node = member.nodeId();
+            out.addMembersBuilder()
+                    .setUri(member.uri())
+                    .setNodeId(node == null ? "" : node.value());
+        }
+        return out.build();
+    }
+
+    private static LeaseHolders holders(
+            Fence fence, long stream, MemberMessage.LeaseHolders holders) {
+        return new LeaseHolders(
+                fence,
+                stream,
+                holders.getGroupVersion(),
+                holders.getMembersList().stream()
+                        .map(each -> member(each.getUri(), each.getNodeId()))
+                        .toList());
     }
 
     private static EntryFrame frame(Frame frame) {

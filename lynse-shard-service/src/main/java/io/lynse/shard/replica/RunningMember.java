@@ -8,6 +8,7 @@ import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.Role;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.NodeMembership;
@@ -19,6 +20,7 @@ import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.MemberLog;
 import io.lynse.shard.replication.MemberReport;
+import io.lynse.shard.replication.ReadLease;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
@@ -73,6 +75,8 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     private int ticks;
     private volatile @Nullable String failure; // null while replication is running
     private volatile @Nullable Fence readableFence;
+    private volatile @Nullable ReadLease readyLease;
+    private boolean leasesEnabled;
 
     RunningMember(
             MemberCore core,
@@ -101,8 +105,20 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         return readableFence;
     }
 
+    /**
+     * Returns whether a lease lets this replica serve a read at once. This method is thread-safe.
+     */
+    boolean holdsLease(Fence fence) {
+        ReadLease lease = readyLease;
+        return lease != null && lease.covers(fence, nanos.getAsLong(), System.currentTimeMillis());
+    }
+
     /** Processes a view, and returns why it was rejected, or empty if it was not. */
     Optional<String> onView(GroupView view, String uri) {
+        if (!leasesEnabled && membership.clusterLevel() >= FormatLevel.READ_LEASES.number()) {
+            leasesEnabled = true;
+            on(new Event.LeasesEnabled());
+        }
         Optional<String> rejection = Optional.ofNullable(core.viewRejectionReason(view, uri));
         // A rejected view may name the owners of another cluster, which has its own group of this
         // name.
@@ -230,7 +246,8 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
             long deadlineNanos,
             Consumer<RequestResult> onReply,
             Consumer<String> onAbandoned) {
-        on(new Event.Read(requests.add(onReply, onAbandoned), fence, consistency, deadlineNanos));
+        long request = requests.add(onReply, onAbandoned);
+        on(new Event.Read(request, fence, consistency, deadlineNanos, System.currentTimeMillis()));
     }
 
     void onMessage(MemberImage from, ReplicationMessage message) {
@@ -250,7 +267,9 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     @Override
     public void on(Event event) {
         if (event instanceof Event.Tick) poll();
-        List<Effect> effects = tryAppendFrame(core.on(event, nanos.getAsLong()));
+        List<Effect> decided = core.on(event, nanos.getAsLong());
+        readyLease = core.readyLease();
+        List<Effect> effects = tryAppendFrame(decided);
         for (Effect effect : effects) {
             if (mayBlock(effect)) {
                 loop.runBlocking(() -> executeAll(effects));
@@ -355,6 +374,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         String reason = IoErrors.describe(cause);
         failure = reason;
         readableFence = null;
+        readyLease = null;
         failed.complete(reason);
         storageState.rebuild().cancelUnless(null);
         for (Effect effect : core.on(new Event.DiskFailed(reason), nanos.getAsLong())) {
@@ -455,6 +475,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private boolean installRestored(CheckpointReceiver receiver) {
         if (!core.isRestorable() || core.neededCheckpoint() != null) return false;
+        readyLease = null;
         core.restore(logState(receiver.verified())).forEach(this::execute);
         storage.detach();
         storageState.rebuild().installRestored(receiver);
@@ -527,6 +548,8 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     /** Releases resources. Must be called after the loop has stopped. */
     void close() {
+        // A member that was moved away stops without a drain.
+        if (failure == null) on(new Event.Stopping());
         senders.close();
         requests.abandonAll("the node is stopping");
         if (failure != null) return;

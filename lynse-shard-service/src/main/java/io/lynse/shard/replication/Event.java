@@ -48,10 +48,22 @@ public sealed interface Event {
             long deadlineNanos)
             implements Event {}
 
-    record Read(long request, Fence fence, Consistency consistency, long deadlineNanos)
-            implements Event {}
+    /**
+     * A client's read.
+     *
+     * @param wallMillis the wall-clock time, which only a {@link Consistency#LEASED} read needs
+     */
+    record Read(
+            long request, Fence fence, Consistency consistency, long deadlineNanos, long wallMillis)
+            implements Event {
+        public Read(long request, Fence fence, Consistency consistency, long deadlineNanos) {
+            this(request, fence, consistency, deadlineNanos, 0);
+        }
+    }
 
     enum Consistency {
+        /** Like {@link #DEFAULT}, but a replica with a {@link ReadLease} needs no confirmation. */
+        LEASED,
         /**
          * Served by the primary, or by an in-sync replica after a confirmation from the primary.
          */
@@ -121,6 +133,15 @@ public sealed interface Event {
      * @param begin true to start the switchover, false to cancel it
      */
     record HandOver(boolean begin) implements Event {}
+
+    /**
+     * The cluster's format level permits read leases. This event must precede the first view of
+     * that level, because a new primary must honor the leases of its predecessor.
+     */
+    record LeasesEnabled() implements Event {}
+
+    /** The member is about to stop. It returns its read lease, and requests no other. */
+    record Stopping() implements Event {}
 
     /** Time has passed. See {@link MemberCore#nextTickNanos}. */
     record Tick() implements Event {}

@@ -45,6 +45,7 @@ final class Follower {
     private final MemberLog log;
     private final LocalChecksums checksums;
     private final FollowerReads reads;
+    private final FollowerLease lease;
 
     private Phase phase = Phase.REPORTED;
     private Lsn announcedCommit = Lsn.NONE; // the committed LSN that the primary last announced
@@ -84,6 +85,7 @@ final class Follower {
         this.log = log;
         this.checksums = checksums;
         this.reads = reads;
+        this.lease = new FollowerLease(fence);
         if (intact) {
             sendReport(out);
         } else {
@@ -171,9 +173,15 @@ final class Follower {
                 progressReportedAtNanos = now;
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, NO_ROUND));
             }
-            case ReplicationMessage.ReadGrant(_, long number, long round, Lsn committed)
+            case ReplicationMessage.ReadGrant(
+                            _,
+                            long number,
+                            long round,
+                            Lsn committed,
+                            boolean leased)
                     when number == stream && phase == Phase.RUNNING -> {
                 updateCommit(committed, out);
+                if (leased) lease.onGranted(round);
                 reads.onConfirmed(round, committed, log.applied(), out);
             }
             case Compare compare when compare.stream() == stream && phase == Phase.RUNNING -> {
@@ -244,6 +252,7 @@ final class Follower {
     void reportCorruption(Effects out) {
         if (phase == Phase.FETCHING_CHECKPOINT) return; // the data is already being replaced
         phase = Phase.CORRUPT;
+        lease.drop(); // a rebuild discards entries that this follower has acknowledged
         out.send(primary, new ReplicationMessage.Corrupt(fence, stream));
     }
 
@@ -287,6 +296,40 @@ final class Follower {
         if (phase == Phase.RUNNING) {
             out.send(primary, new ReplicationMessage.ReadRequest(fence, stream, round));
         }
+    }
+
+    /** Requests a confirmation and a lease, with a round that has not been requested before. */
+    void requestLease(long round, long now, long wallMillis, Effects out) {
+        lease.onRequest(round, now, wallMillis);
+        out.send(primary, new ReplicationMessage.ReadRequest(fence, stream, round, true));
+    }
+
+    /** Accepts a read if the lease is valid, and returns whether it is. Renews an old lease. */
+    boolean tryLeasedRead(Event.Read read, long now, Effects out) {
+        if (!lease.isValid(now, read.wallMillis())) return false;
+        Lsn upTo = mayBeCommitted();
+        if (log.applied().compareTo(upTo) >= 0) {
+            out.reply(read.request(), new RequestResult.Readable(log.applied()));
+        } else {
+            reads.addLeased(read, upTo, upTo.equals(announcedCommit));
+        }
+        if (lease.isRenewalDue(now)) requestLease(reads.nextRound(), now, read.wallMillis(), out);
+        return true;
+    }
+
+    /** Returns the last lease if a read under it would not have to wait, and null otherwise. */
+    @Nullable ReadLease readyLease() {
+        return log.applied().compareTo(mayBeCommitted()) >= 0 ? lease.granted() : null;
+    }
+
+    /** During a lease, the primary commits only entries that this follower has on disk. */
+    private Lsn mayBeCommitted() {
+        return EpochHistory.max(log.durable(), announcedCommit);
+    }
+
+    void returnLease(Effects out) {
+        lease.drop();
+        out.send(primary, new ReplicationMessage.LeaseReturned(fence, stream));
     }
 
     private void sendReport(Effects out) {

@@ -14,6 +14,9 @@ import java.util.List;
  * in-sync set, and to return the committed LSN. One confirmation covers all reads that arrived
  * before it was requested. Each read is served once the follower has applied that LSN.
  *
+ * <p>Under a lease, a read waits for the entries that the follower has acknowledged. A confirmation
+ * can shorten that wait if their commit is late.
+ *
  * <p>Owned by one {@link MemberCore}.
  */
 final class FollowerReads {
@@ -21,18 +24,49 @@ final class FollowerReads {
     /**
      * A pending read.
      *
-     * @param upTo the LSN that must be applied before the read is served, or null until the primary
-     *     has confirmed the read
+     * @param upTo the LSN that must be applied before the read is served, or null if that is not
+     *     known yet
+     * @param confirmed whether a confirmation is no longer useful
      */
-    private record PendingRead(long request, long deadlineNanos, long round, @Nullable Lsn upTo) {}
+    private record PendingRead(
+            long request, long deadlineNanos, long round, @Nullable Lsn upTo, boolean confirmed) {
+
+        PendingRead confirmedAt(Lsn committed) {
+            Lsn needed = upTo == null ? committed : EpochHistory.min(upTo, committed);
+            return new PendingRead(request, deadlineNanos, round, needed, true);
+        }
+    }
 
     private List<PendingRead> pending = new ArrayList<>();
     private long round;
 
     /** Adds a read and returns the confirmation round to request from the primary. */
     long add(Event.Read read) {
-        pending.add(new PendingRead(read.request(), read.deadlineNanos(), ++round, null));
+        pending.add(new PendingRead(read.request(), read.deadlineNanos(), ++round, null, false));
         return round;
+    }
+
+    /**
+     * Adds a read under a lease.
+     *
+     * @param committed whether {@code upTo} is known to be committed
+     */
+    void addLeased(Event.Read read, Lsn upTo, boolean committed) {
+        pending.add(
+                new PendingRead(read.request(), read.deadlineNanos(), ++round, upTo, committed));
+    }
+
+    /** Returns a round that has not been requested before. */
+    long nextRound() {
+        return ++round;
+    }
+
+    /** Returns whether a read under a lease is waiting for a commit. */
+    boolean awaitsCommit() {
+        for (PendingRead read : pending) {
+            if (read.upTo != null && !read.confirmed) return true;
+        }
+        return false;
     }
 
     boolean isEmpty() {
@@ -40,7 +74,7 @@ final class FollowerReads {
     }
 
     boolean hasUnconfirmed() {
-        return pending.stream().anyMatch(read -> read.upTo == null);
+        return pending.stream().anyMatch(read -> !read.confirmed);
     }
 
     long round() {
@@ -56,9 +90,8 @@ final class FollowerReads {
     void onConfirmed(long upToRound, Lsn committed, Lsn applied, Effects out) {
         pending.replaceAll(
                 read ->
-                        read.upTo == null && read.round <= upToRound
-                                ? new PendingRead(
-                                        read.request, read.deadlineNanos, read.round, committed)
+                        !read.confirmed && read.round <= upToRound
+                                ? read.confirmedAt(committed)
                                 : read);
         applied(applied, out);
     }

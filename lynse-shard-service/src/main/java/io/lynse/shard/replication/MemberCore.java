@@ -17,6 +17,7 @@ import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.membership.RuntimeState;
 import io.lynse.shard.replication.ReplicationMessage.Fenced;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
+import io.lynse.shard.replication.ReplicationMessage.LeaseHolders;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
 
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ public final class MemberCore {
     /** The precision of timeouts and retries. */
     private static final Duration TIMER_RESOLUTION = Duration.ofMillis(50);
 
+    /** A read under a lease waits this long for a commit before it requests a confirmation. */
+    private static final long COMMIT_WAIT_NANOS = Duration.ofMillis(10).toNanos();
+
     private final ReplicationSettings settings;
     private final MemberLog log;
     private final LocalChecksums checksums = new LocalChecksums();
@@ -50,7 +54,12 @@ public final class MemberCore {
     private boolean verified; // this process has been the primary, or has caught up with a primary
     // The member was restarted, and no coordinator has probed it since.
     private boolean awaitsFirstView;
-    private long readConfirmationRequestedAtNanos;
+    private long readConfirmationDueAtNanos;
+    private boolean leasesEnabled;
+    private boolean stopping;
+    private @Nullable LeaseHolders leaseHolders; // the last announcement of a primary
+    // Since this time, the member has not been the primary of the epoch that it last led.
+    private long lastLedAtNanos;
     private long probedAtNanos;
     // The last contact with the current primary; without contact, when this process started or
     // learned of the epoch.
@@ -75,6 +84,7 @@ public final class MemberCore {
         this.awaitsFirstView = stored.assignment() != null;
         this.lastPrimaryContactAtNanos = nanos;
         this.probedAtNanos = nanos;
+        this.lastLedAtNanos = nanos;
     }
 
     /**
@@ -84,6 +94,7 @@ public final class MemberCore {
      */
     public List<Effect> on(Event event, long nanos) {
         var out = new Effects();
+        if (primary != null) lastLedAtNanos = nanos;
         switch (event) {
             case Event.Applied(Lsn lsn, var id, var outcome) -> {
                 if (integrity == DataIntegrity.LOST) break;
@@ -136,7 +147,15 @@ public final class MemberCore {
                     markCorrupt(state, reason, out);
             case Event.Trimmed(Lsn first) -> log.trimmedTo(first);
             case Event.HandOver(boolean begin) -> {
-                if (primary != null) primary.handOver(begin, nanos);
+                if (primary != null) primary.handOver(begin, nanos, out);
+            }
+            case Event.LeasesEnabled() -> {
+                leasesEnabled = true;
+                if (primary != null) primary.enableLeases(out);
+            }
+            case Event.Stopping() -> {
+                if (!stopping && leasesEnabled && follower != null) follower.returnLease(out);
+                stopping = true;
             }
             case Event.Tick() -> tick(nanos, out);
         }
@@ -165,6 +184,14 @@ public final class MemberCore {
      * postpones a tick that is already scheduled.
      */
     public long nextTickNanos(long nanos) {
+        long regularNanos = nextRegularTickNanos(nanos);
+        if (!reads.awaitsCommit() || readConfirmationDueAtNanos - regularNanos >= 0) {
+            return regularNanos;
+        }
+        return readConfirmationDueAtNanos - nanos > 0 ? readConfirmationDueAtNanos : nanos + 1;
+    }
+
+    private long nextRegularTickNanos(long nanos) {
         if (usesIdleInterval(nanos)) {
             long idleTickAtNanos = AlignedTime.next(nanos, settings.idleHeartbeat());
             // A follower needs no earlier tick, because the transport reports a dead primary.
@@ -291,6 +318,15 @@ public final class MemberCore {
     }
 
     /**
+     * Returns the lease under which reads can be served without an event, or null. A caller that
+     * shares it with other threads must do so before it executes the effects of the last event,
+     * because an acknowledgement lets the primary commit entries that are not applied here yet.
+     */
+    public @Nullable ReadLease readyLease() {
+        return follower == null ? null : follower.readyLease();
+    }
+
+    /**
      * Returns the in-sync set, or null if this member is not the primary. Used by status pages and
      * tests.
      */
@@ -382,7 +418,11 @@ public final class MemberCore {
                 && epoch.equals(follower.epoch())
                 && from.equals(follower.primary())) {
             lastPrimaryContactAtNanos = nanos;
-            follower.onMessage(message, nanos, out);
+            if (message instanceof LeaseHolders announced) {
+                leaseHolders = announced;
+            } else {
+                follower.onMessage(message, nanos, out);
+            }
         }
     }
 
@@ -447,17 +487,39 @@ public final class MemberCore {
                     out.reply(read.request(), new RequestResult.Rejected(error));
             case FenceDecision.Reject(var error) -> {
                 Follower from = follower;
-                if (from != null
-                        && read.consistency() == Event.Consistency.DEFAULT
-                        && from.epoch().equals(read.fence().epoch())
-                        && canConfirmReads(from, nanos)) {
-                    readConfirmationRequestedAtNanos = nanos;
-                    from.requestReadConfirmation(reads.add(read), out);
-                } else {
-                    out.reply(read.request(), new RequestResult.Rejected(error));
-                }
+                boolean accepted =
+                        from != null
+                                && read.consistency() != Event.Consistency.STRONG
+                                && from.epoch().equals(read.fence().epoch())
+                                && readOnReplica(from, read, nanos, out);
+                if (!accepted) out.reply(read.request(), new RequestResult.Rejected(error));
             }
         }
+    }
+
+    /** Serves a read under the lease, or requests its confirmation. Returns false if it cannot. */
+    private boolean readOnReplica(Follower from, Event.Read read, long nanos, Effects out) {
+        boolean leased =
+                read.consistency() == Event.Consistency.LEASED
+                        && leasesEnabled
+                        && settings.readLeases()
+                        && !stopping;
+        boolean wasWaiting = reads.hasUnconfirmed();
+        if (leased && from.tryLeasedRead(read, nanos, out)) {
+            long dueNanos = nanos + COMMIT_WAIT_NANOS;
+            if (!wasWaiting || dueNanos - readConfirmationDueAtNanos < 0) {
+                readConfirmationDueAtNanos = dueNanos;
+            }
+            return true;
+        }
+        if (!canConfirmReads(from, nanos)) return false;
+        readConfirmationDueAtNanos = nanos + settings.retry().toNanos();
+        if (leased) {
+            from.requestLease(reads.add(read), nanos, read.wallMillis(), out);
+        } else {
+            from.requestReadConfirmation(reads.add(read), out);
+        }
+        return true;
     }
 
     /**
@@ -570,6 +632,10 @@ public final class MemberCore {
 
     private void adopt(RuntimeState next, GroupView view, long nanos, Effects out) {
         Epoch before = runtime.leadingEpoch();
+        Primary.Predecessor predecessor = predecessorOf(view.primaryEpoch(), nanos);
+        if (!next.persistent().ledEpoch().equals(runtime.persistent().ledEpoch())) {
+            lastLedAtNanos = nanos;
+        }
         if (next.persistent().seenEpoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
             lastPrimaryContactAtNanos = nanos;
         }
@@ -601,14 +667,23 @@ public final class MemberCore {
                         view.toImage(self),
                         log,
                         checksums,
+                        predecessor,
                         nanos,
                         out);
+        if (leasesEnabled) primary.enableLeases(out);
         // The promotion was decided before the corruption was known.
         if (integrity != DataIntegrity.INTACT) primary.markCorrupt();
         out.add(
                 new Effect.LogMessage(
                         "became primary in epoch " + next.leadingEpoch() + " at LSN " + log.last(),
                         self));
+    }
+
+    private Primary.@Nullable Predecessor predecessorOf(Epoch epoch, long nanos) {
+        if (!leasesEnabled || epoch.equals(Epoch.NONE.next())) return null;
+        // A restarted primary knows that it has granted nothing since.
+        boolean succeedsItself = runtime.persistent().ledEpoch().next().equals(epoch);
+        return new Primary.Predecessor(leaseHolders, succeedsItself ? lastLedAtNanos : nanos);
     }
 
     private void group(ShardGroupImage group, long nanos, Effects out) {
@@ -633,10 +708,8 @@ public final class MemberCore {
             probedAtNanos = nanos;
             follower.probePrimary(out);
         }
-        if (follower != null
-                && reads.hasUnconfirmed()
-                && nanos - readConfirmationRequestedAtNanos >= settings.retry().toNanos()) {
-            readConfirmationRequestedAtNanos = nanos;
+        if (follower != null && reads.hasUnconfirmed() && nanos - readConfirmationDueAtNanos >= 0) {
+            readConfirmationDueAtNanos = nanos + settings.retry().toNanos();
             follower.requestReadConfirmation(reads.round(), out);
         }
     }

@@ -14,6 +14,8 @@ import io.lynse.shard.replication.ReplicationMessage.Compared;
 import io.lynse.shard.replication.ReplicationMessage.Confirmed;
 import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Gap;
+import io.lynse.shard.replication.ReplicationMessage.LeaseHolders;
+import io.lynse.shard.replication.ReplicationMessage.LeaseReturned;
 import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
 import io.lynse.shard.replication.ReplicationMessage.Report;
@@ -52,6 +54,7 @@ final class Primary {
     private final ChecksumComparisons comparisons;
     private final JoiningReplica joining;
     private final ReplicaRepair repair;
+    private final GrantedLeases leases;
 
     private Lsn committed;
     private long heartbeatAtNanos;
@@ -64,6 +67,7 @@ final class Primary {
      * Starts the epoch.
      *
      * @param promotion the group as described by the view that promoted this member
+     * @param predecessor null if no earlier primary can have granted a read lease
      */
     Primary(
             ReplicationSettings settings,
@@ -72,6 +76,7 @@ final class Primary {
             ShardGroupImage promotion,
             MemberLog log,
             LocalChecksums checksums,
+            @Nullable Predecessor predecessor,
             long now,
             Effects out) {
         this.settings = settings;
@@ -88,10 +93,26 @@ final class Primary {
         comparisons = new ChecksumComparisons(settings, self, fence, checksums, now);
         joining = new JoiningReplica(settings, inherited, now);
         repair = new ReplicaRepair(fence, log, followers, inSyncTracker, comparisons, promotion);
+        leases = new GrantedLeases(self, fence, followers, promotion);
+        if (predecessor != null) {
+            leases.inherit(predecessor.announced(), predecessor.lastGrantNanos(), now, out);
+        }
         heartbeatAtNanos = now;
         appendedAtNanos = now;
         followers.updateMembers(promotion, now, out);
         maybeAdvanceCommit(out);
+    }
+
+    /**
+     * What a member knows about the read leases of the previous epoch.
+     *
+     * @param announced the last announcement that the member has received, or null
+     * @param lastGrantNanos the latest time at which a lease can have been granted
+     */
+    record Predecessor(@Nullable LeaseHolders announced, long lastGrantNanos) {}
+
+    void enableLeases(Effects out) {
+        leases.enable(settings.readLeases(), out);
     }
 
     Epoch epoch() {
@@ -179,7 +200,9 @@ final class Primary {
      * Starts or cancels a switchover. Writes are rejected for a limited time, so that a promotion
      * that never arrives cannot block the group.
      */
-    void handOver(boolean begin, long now) {
+    void handOver(boolean begin, long now, Effects out) {
+        // A successor that has missed the announcement would delay its first commit.
+        if (begin) leases.announce(out);
         handingOver = begin;
         handOverUntil = now + settings.handOverTimeout().toNanos();
     }
@@ -226,6 +249,8 @@ final class Primary {
     }
 
     void onMessage(MemberImage from, ReplicationMessage message, long now, Effects out) {
+        // A member that has left the group has no stream, but can still hold a lease.
+        if (releaseLease(from, message, out)) maybeAdvanceCommit(out);
         FollowerProgress stream = followers.streamOf(from);
         if (stream == null) {
             // The sender may be a wiped node whose new id the metadata has already bound.
@@ -252,7 +277,8 @@ final class Primary {
                 stream.recordResponse(now);
                 followers.ship(stream, next, now, out);
             }
-            case ReadRequest(_, long number, long round) when number == stream.streamNumber() -> {
+            case ReadRequest(_, long number, long round, boolean wantsLease)
+                    when number == stream.streamNumber() -> {
                 stream.recordResponse(now);
                 // A member outside the in-sync set may lack acknowledged writes. Until the
                 // inherited log is committed, the committed LSN may not cover them either.
@@ -260,7 +286,11 @@ final class Primary {
                 if (!mayDiffer
                         && inSyncTracker.contains(from)
                         && committed.compareTo(inherited) >= 0) {
-                    out.send(from, new ReadGrant(fence, number, round, committed));
+                    boolean leased =
+                            wantsLease
+                                    && !mayLeaveSoon(stream, now)
+                                    && leases.tryGrant(stream, now);
+                    out.send(from, new ReadGrant(fence, number, round, committed, leased));
                 }
             }
             case Confirmed(_, long number, long round) when number == stream.streamNumber() -> {
@@ -279,9 +309,26 @@ final class Primary {
         }
     }
 
+    /** A member reports on a stream only after it has dropped the lease of any earlier stream. */
+    private boolean releaseLease(MemberImage from, ReplicationMessage message, Effects out) {
+        return switch (message) {
+            case LeaseReturned(_, long stream) -> leases.release(from, stream, out);
+            case Report report -> leases.release(from, report.stream() - 1, out);
+            case Corrupt(_, long stream) -> leases.release(from, stream - 1, out);
+            default -> false;
+        };
+    }
+
+    /** Returns whether a new lease could outlast the member's removal, and so delay writes. */
+    private boolean mayLeaveSoon(FollowerProgress stream, long now) {
+        return InSyncSet.Change.remove(stream.member()).equals(inSyncSet().proposed())
+                || isStalled(stream, now + ReadLease.HONORED_FOR.toNanos());
+    }
+
     /**
-     * Handles a refused connection. The member's process is down, so the primary does not wait for
-     * the replication timeout.
+     * Handles a refused connection. The member's process is probably down, so the primary does not
+     * wait for the replication timeout. It still honors the member's lease, because a firewall can
+     * also refuse connections.
      */
     void onConnectionRefused(MemberImage member, long now, Effects out) {
         FollowerProgress stream = followers.streamOf(member);
@@ -299,6 +346,7 @@ final class Primary {
     void onGroupRead(ShardGroupImage group, long now, Effects out) {
         if (!inSyncTracker.onGroupRead(group)) return;
         followers.updateMembers(group, now, out);
+        leases.onGroupChanged(group, out);
         // Must run first, so that nothing is committed without the member that is ahead.
         repair.maybeYield(now, out);
         reads.serveReady(inSyncSet(), self, log.applied(), out);
@@ -353,6 +401,7 @@ final class Primary {
                 now,
                 out);
         if (joining.tick(committed, now)) maybeAdvanceCommit(out);
+        if (leases.expire(now, out)) maybeAdvanceCommit(out);
         maybeAppendChecksum(now, out);
         reads.retryConfirmations(heartbeatDue, followers.all(), inSyncSet(), self, out);
         inSyncTracker.tick(findLaggingMember(now), now, out);
@@ -441,18 +490,21 @@ final class Primary {
             stream.endIdle(now);
         }
         boolean advanced = stream.onAck(ack.durable(), ack.next(), ack.frames(), now);
-        if (firstAck) followers.ship(stream, stream.keep().next(), now, out);
+        if (firstAck) {
+            followers.ship(stream, stream.keep().next(), now, out);
+            leases.announceTo(stream, out);
+        }
         if (advanced) maybeAdvanceCommit(out);
         maybeExpandInSyncSet(now, out);
     }
 
-    /** Commits and applies the entries that the whole in-sync set has on disk. */
+    /** Commits and applies the entries that the in-sync set and all lease holders have on disk. */
     private void maybeAdvanceCommit(Effects out) {
         Lsn commitLsn = followers.minDurable(inSyncSet().members(), log.durable());
         // Entries of this epoch are not committed below the minimum of in-sync members. The
         // inherited log is exempt, because reads wait for it.
         if (!inSyncTracker.meetsMinimum()) commitLsn = EpochHistory.min(commitLsn, inherited);
-        commitLsn = joining.limitCommit(commitLsn);
+        commitLsn = leases.limitCommit(joining.limitCommit(commitLsn));
         if (commitLsn.compareTo(committed) <= 0) return;
         assert commitLsn.compareTo(log.durable()) <= 0 : "committing before the local fsync";
         assert log.history().lastEpoch().compareTo(fence.epoch()) <= 0

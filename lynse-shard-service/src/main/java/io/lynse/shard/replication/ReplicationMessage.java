@@ -7,6 +7,8 @@ import io.lynse.shard.membership.Fence;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * The messages between the members of a shard group. Any message may be delayed, duplicated or
  * lost. Each one identifies its group, epoch and stream. A receiver in another epoch or stream
@@ -142,15 +144,44 @@ public sealed interface ReplicationMessage {
      */
     record Fenced(Fence fence) implements ReplicationMessage {}
 
-    /** The follower requests one confirmation for all its pending reads. */
-    record ReadRequest(Fence fence, long stream, long round) implements ReplicationMessage {}
+    /**
+     * The follower requests one confirmation for all its pending reads.
+     *
+     * @param lease whether the follower also requests a {@link ReadLease}
+     */
+    record ReadRequest(Fence fence, long stream, long round, boolean lease)
+            implements ReplicationMessage {
+        public ReadRequest(Fence fence, long stream, long round) {
+            this(fence, stream, round, false);
+        }
+    }
 
     /**
      * The primary confirms that the follower is in the in-sync set, and may serve reads once it has
      * applied {@code committed}.
+     *
+     * @param lease whether the primary also grants a {@link ReadLease}
      */
-    record ReadGrant(Fence fence, long stream, long round, Lsn committed)
-            implements ReplicationMessage {}
+    record ReadGrant(Fence fence, long stream, long round, Lsn committed, boolean lease)
+            implements ReplicationMessage {
+        public ReadGrant(Fence fence, long stream, long round, Lsn committed) {
+            this(fence, stream, round, committed, false);
+        }
+    }
+
+    /** The follower's process has dropped its read lease, and will request no other. */
+    record LeaseReturned(Fence fence, long stream) implements ReplicationMessage {}
+
+    /**
+     * The primary announces that no other members can hold a read lease, now or later, while the
+     * group has this version.
+     */
+    record LeaseHolders(Fence fence, long stream, long version, List<MemberImage> members)
+            implements ReplicationMessage {
+        public LeaseHolders {
+            members = List.copyOf(members);
+        }
+    }
 
     /** The primary asks whether its epoch is still the highest, in order to serve strong reads. */
     record ConfirmEpoch(Fence fence, long stream, long round) implements ReplicationMessage {}

@@ -20,6 +20,8 @@ import java.time.Duration;
  * @param deduplicationWindow the number of entries for which the result of a write id is cached
  * @param applyLagMax the maximum number of entries that a follower may acknowledge beyond its
  *     applied LSN, which keeps promotions short
+ * @param readLeases whether the member requests and grants read leases; it always honors those of
+ *     an earlier primary
  */
 public record ReplicationSettings(
         Duration replicationTimeout,
@@ -31,7 +33,8 @@ public record ReplicationSettings(
         Duration checksumInterval,
         int pendingWritesMax,
         int deduplicationWindow,
-        int applyLagMax) {
+        int applyLagMax,
+        boolean readLeases) {
 
     /** Part of the protocol: both ends of a stream must use the same value. */
     private static final int HEARTBEATS_PER_IDLE_INTERVAL = 4;
@@ -47,7 +50,8 @@ public record ReplicationSettings(
                     Duration.ofSeconds(30),
                     10_000,
                     100_000,
-                    10_000);
+                    10_000,
+                    true);
 
     /** Returns the interval between the heartbeats of an idle group. */
     Duration idleHeartbeat() {

@@ -189,7 +189,7 @@ public final class StandaloneRestore implements AutoCloseable {
     private void begin(ObjectStore store, StoredBackup state, boolean lossAccepted) {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
-        membership.setFinalizedLevel(provenLevel(manifest).number());
+        membership.setFinalizedLevel(provenLevel(manifest));
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
         AtomicFile.write(marker(), new byte[0]);
@@ -206,11 +206,13 @@ public final class StandaloneRestore implements AutoCloseable {
     }
 
     /** A node of an older release may still use the prefix, and could not read a newer format. */
-    private static FormatLevel provenLevel(@Nullable StoredManifest manifest) {
-        if (manifest == null) return FormatLevel.VECTORS;
+    private static int provenLevel(@Nullable StoredManifest manifest) {
+        if (manifest == null) return FormatLevel.VECTORS.number();
+        if (manifest.formatLevel() > 0)
+            return Math.min(manifest.formatLevel(), FormatLevel.CURRENT.number());
         // This is the last level of the release that added the compression.
-        if (manifest.compressed()) return FormatLevel.LONG_SLICES;
-        return manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS;
+        if (manifest.compressed()) return FormatLevel.LONG_SLICES.number();
+        return (manifest.hasPacks() ? FormatLevel.PACKS : FormatLevel.VECTORS).number();
     }
 
     private void run(ObjectStore store, StoredManifest manifest, boolean lossAccepted) {

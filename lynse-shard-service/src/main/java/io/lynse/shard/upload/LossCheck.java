@@ -81,6 +81,7 @@ final class LossCheck {
                 all.files(),
                 List.of(),
                 all.compressed(),
-                all.unreadLists());
+                all.unreadLists(),
+                all.formatLevel());
     }
 }

@@ -322,6 +322,8 @@ final class ManifestPublisher {
                                     blocks.inline())
                             .withCompression(source.allows(FormatLevel.MANY_COLLECTIONS));
         }
+        if (source.allows(FormatLevel.READ_LEASES))
+            manifest = manifest.withFormatLevel(source.formatLevel());
         // The upload may have taken long, so corruption may have been found in the meantime.
         source.requireIntact();
         claimEpoch();

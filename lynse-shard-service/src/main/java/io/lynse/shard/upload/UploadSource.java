@@ -77,9 +77,11 @@ final class UploadSource implements AutoCloseable {
 
     /** Returns whether the upgrade that has added a format level is finalized. */
     boolean allows(FormatLevel level) {
-        int enabled =
-                assignment() == null ? membership.finalizedLevel() : membership.clusterLevel();
-        return enabled >= level.number();
+        return formatLevel() >= level.number();
+    }
+
+    int formatLevel() {
+        return assignment() == null ? membership.finalizedLevel() : membership.clusterLevel();
     }
 
     /** Returns whether another member can take over with intact data. */

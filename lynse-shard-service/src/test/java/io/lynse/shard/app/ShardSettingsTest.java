@@ -41,6 +41,7 @@ class ShardSettingsTest {
                                 Duration.ofDays(1),
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(30),
+                                true,
                                 Duration.ZERO,
                                 "",
                                 null,
@@ -154,6 +155,13 @@ class ShardSettingsTest {
         assertThatThrownBy(() -> bind(Map.of("lynse.scrub-mb-per-sec", "-1")))
                 .rootCause()
                 .hasMessageContaining("lynse.scrub-mb-per-sec");
+    }
+
+    @Test
+    void readLeasesCanBeTurnedOff() {
+        var settings = new MemberSettingsFactory(bind(Map.of("lynse.read-leases", "false")));
+
+        assertThat(settings.replication().readLeases()).isFalse();
     }
 
     @Test

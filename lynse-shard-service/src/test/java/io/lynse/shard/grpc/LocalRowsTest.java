@@ -21,18 +21,27 @@ import io.lynse.model.row.RowId;
 import io.lynse.model.row.Rows;
 import io.lynse.model.row.WholeRow;
 import io.lynse.shard.grpc.transport.StaleEpochCounter;
+import io.lynse.wire.v1.ReadFence;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 class LocalRowsTest {
     private final MemoryBudget budget = MemoryBudget.unlimited();
     private final RequestMemory memory = new RequestMemory(budget, budget);
+    private final AtomicLong now = new AtomicLong();
+    private final SmallReads reads =
+            new SmallReads(
+                    new OpenCalls("g00-1"), new StaleEpochCounter(), new InlineReads(4, now::get));
+    private ReadFence fence = ReadFence.newBuilder().setAllowLease(true).build();
 
     @Test
     void aCancelledCallerLeavesAHungReadWhichKeepsTheMemory() {
@@ -56,6 +65,47 @@ class LocalRowsTest {
     }
 
     @Test
+    void aClientsReadRunsOnItsThreadOnlyJustAfterAFastRead() {
+        assertThat(runsInline()).isFalse();
+        assertThat(runsInline()).isTrue();
+
+        now.addAndGet(Duration.ofMillis(20).toNanos());
+        assertThat(runsInline()).isFalse();
+        assertThat(runsInline()).isTrue();
+
+        fence = ReadFence.getDefaultInstance();
+        assertThat(runsInline()).isFalse();
+    }
+
+    @Test
+    void whileAnInlineReadHangsOtherReadsGetTheirOwnThreads() {
+        read(() -> Fields.EMPTY);
+        var inline = new ArrayList<Boolean>();
+
+        read(
+                () -> {
+                    inline.add(runsInline());
+                    now.addAndGet(Duration.ofMillis(10).toNanos());
+                    inline.add(runsInline());
+                    inline.add(runsInline());
+                    return Fields.EMPTY;
+                });
+
+        assertThat(inline).containsExactly(true, false, false);
+        assertThat(runsInline()).isTrue();
+    }
+
+    private boolean runsInline() {
+        var handler = new AtomicReference<Thread>();
+        read(
+                () -> {
+                    handler.set(Thread.currentThread());
+                    return Fields.EMPTY;
+                });
+        return Thread.currentThread().equals(handler.get());
+    }
+
+    @Test
     void corruptFieldsFailTheCall() {
         assertFails(
                 LynseError.Internal.class,
@@ -70,7 +120,7 @@ class LocalRowsTest {
     }
 
     private void read(Supplier<Fields> stored) {
-        new LocalRows(new OneRow(stored), _ -> {}, new OpenCalls("g00-1"), new StaleEpochCounter())
+        new LocalRows(new OneRow(stored), _ -> {}, fence, reads)
                 .readWholeRows(
                         new CollectionId(1),
                         new WholeRowRequest(new WholeRowRequest.Scan(null, null, 1), true, false),

@@ -74,7 +74,13 @@ class MessageWireTest {
                     new ReplicationMessage.Outvoted(F, 3, L),
                     new ReplicationMessage.Fenced(F),
                     new ReplicationMessage.ReadRequest(F, 3, 4),
+                    new ReplicationMessage.ReadRequest(F, 3, 4, true),
                     new ReplicationMessage.ReadGrant(F, 3, 4, L),
+                    new ReplicationMessage.ReadGrant(F, 3, 4, L, true),
+                    new ReplicationMessage.LeaseReturned(F, 3),
+                    new ReplicationMessage.LeaseHolders(F, 3, 9, List.of()),
+                    new ReplicationMessage.LeaseHolders(
+                            F, 3, 9, List.of(new MemberImage("http://b:1", new NodeId("b")))),
                     new ReplicationMessage.ConfirmEpoch(F, 3, 4),
                     new ReplicationMessage.Confirmed(F, 3, 4));
 

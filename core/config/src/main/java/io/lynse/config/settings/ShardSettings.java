@@ -117,6 +117,15 @@ public record ShardSettings(
                 Duration checksumInterval,
         @Setting(
                         ignoredIn = Layout.STANDALONE,
+                        help =
+                                "Lets replicas serve reads under a"
+                                    + " [lease](../guides/reads-and-retries.md#read-leases). With"
+                                    + " `false` on every node, the primary confirms each read of a"
+                                    + " replica, and no read depends on clocks.")
+                @DefaultValue("true")
+                boolean readLeases,
+        @Setting(
+                        ignoredIn = Layout.STANDALONE,
                         min = 0,
                         help =
                                 "Maximum time for which a node delays its shutdown while the"
@@ -190,6 +199,7 @@ public record ShardSettings(
                 scrubInterval,
                 replicationTimeout,
                 checksumInterval,
+                readLeases,
                 stopWait,
                 hostName,
                 graphMemory,

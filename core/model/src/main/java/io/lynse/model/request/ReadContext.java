@@ -23,7 +23,7 @@ public final class ReadContext {
     public enum Consistency {
         /**
          * The read sees every acknowledged write, unless the primary was replaced without knowing
-         * it, or the response is marked as unconfirmed.
+         * it, a leased replica's clock is far off, or the response is marked as unconfirmed.
          */
         DEFAULT,
         /** The read sees every acknowledged write, or fails. */
@@ -35,7 +35,8 @@ public final class ReadContext {
         /** The primary, or another in-sync member if the primary is unresponsive. */
         PRIMARY,
         /**
-         * Any in-sync member, which spreads the load. A replica confirms the read with the primary.
+         * Any in-sync member, which spreads the load. A replica needs a lease or a confirmation
+         * from the primary.
          */
         ANY,
         /** The client did not choose, so the coordinator's setting applies. */

@@ -47,10 +47,11 @@ public enum FormatLevel {
     MANY_COLLECTIONS(15, "0.7.0", "compact formats for many collections"),
     BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks"),
     TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams"),
-    LONG_SLICES(18, "0.7.0", "long time slices for the Loki entries of a host");
+    LONG_SLICES(18, "0.7.0", "long time slices for the Loki entries of a host"),
+    READ_LEASES(19, "0.8.0", "read leases");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = LONG_SLICES;
+    public static final FormatLevel CURRENT = READ_LEASES;
 
     private final int number;
     private final String release;

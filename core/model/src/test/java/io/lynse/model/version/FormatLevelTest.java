@@ -21,7 +21,8 @@ class FormatLevelTest {
         "0.3.0, 3, 6",
         "0.4.0, 7, 9",
         "0.5.0, 10, 11",
-        "0.6.0, 12, 14"
+        "0.6.0, 12, 14",
+        "0.7.0, 15, 18"
     })
     void releasedNumbersKeepTheirRelease(String release, int first, int last) {
         assertThat(FormatLevel.releases()).containsOnlyOnce(release);

@@ -49,6 +49,7 @@ import java.util.zip.InflaterInputStream;
  * object   = magic:8 version:4 body crc32c:4       the checksum covers all bytes before it
  * manifest = cluster:text group:text epoch serial lsn completeUntil lastSequence [file] [block]
  *            [index of an unread block list:4]     from version 4 on
+ *            formatLevel:4                         from version 5 on
  * list     = [block]
  * file     = path:text bytes checksummedBytes crc32:4 key:text
  *            offset objectBytes                    from version 2 on, which has packs
@@ -74,6 +75,7 @@ final class ObjectCodec {
     private static final int VERSION_WITH_PACKS = 2;
     private static final int VERSION_COMPRESSED_MANIFEST = 3;
     private static final int VERSION_WITH_BLOCK_LISTS = 4;
+    private static final int VERSION_WITH_FORMAT_LEVEL = 5;
     private static final int VERSION_COMPRESSED_IMAGE = 2;
     private static final int HEADER_BYTES = MAGIC_BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -99,6 +101,7 @@ final class ObjectCodec {
             List<ManifestFile> lists = manifest.blockLists();
             out.list(manifest.unreadLists(), list -> out.int32(lists.indexOf(list)));
         }
+        if (version >= VERSION_WITH_FORMAT_LEVEL) out.int32(manifest.formatLevel());
         return out.finish();
     }
 
@@ -137,6 +140,7 @@ final class ObjectCodec {
     }
 
     private static int versionOf(StoredManifest manifest) {
+        if (manifest.formatLevel() > 0) return VERSION_WITH_FORMAT_LEVEL;
         if (!manifest.blockLists().isEmpty()) return VERSION_WITH_BLOCK_LISTS;
         if (manifest.compressed()) return VERSION_COMPRESSED_MANIFEST;
         return manifest.hasPacks() ? VERSION_WITH_PACKS : VERSION;
@@ -161,10 +165,14 @@ final class ObjectCodec {
                         list(in, () -> file(in, version, keys)),
                         list(in, () -> block(in)),
                         version >= VERSION_COMPRESSED_MANIFEST,
-                        List.of());
+                        List.of(),
+                        0);
         if (version < VERSION_WITH_BLOCK_LISTS) return manifest;
         List<ManifestFile> lists = manifest.blockLists();
-        return manifest.withListedBlocks(List.of(), list(in, () -> lists.get(in.getInt())));
+        manifest = manifest.withListedBlocks(List.of(), list(in, () -> lists.get(in.getInt())));
+        return version < VERSION_WITH_FORMAT_LEVEL
+                ? manifest
+                : manifest.withFormatLevel(in.getInt());
     }
 
     private static ManifestFile file(ByteBuffer in, int version, Map<String, String> keys) {
@@ -305,7 +313,7 @@ final class ObjectCodec {
         int version = version(bytes);
         int supported =
                 switch (magic) {
-                    case MANIFEST -> VERSION_WITH_BLOCK_LISTS;
+                    case MANIFEST -> VERSION_WITH_FORMAT_LEVEL;
                     case IMAGE -> VERSION_COMPRESSED_IMAGE;
                     default -> VERSION;
                 };

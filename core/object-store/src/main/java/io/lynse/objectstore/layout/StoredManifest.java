@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param unreadLists the {@link BlockList}s among the files whose blocks are absent from {@code
  *     blocks}. A primary stores a manifest with all lists unread. {@link BucketReader} reads them,
  *     so that only the missing and corrupt ones remain.
+ * @param formatLevel the finalized format level of the uploader, or 0 if it is not recorded
  */
 public record StoredManifest(
         String cluster,
@@ -43,7 +44,8 @@ public record StoredManifest(
         List<ManifestFile> files,
         List<ManifestBlock> blocks,
         boolean compressed,
-        List<ManifestFile> unreadLists) {
+        List<ManifestFile> unreadLists,
+        int formatLevel) {
 
     /**
      * One file of a checkpoint, with the fields of the storage module's {@code CheckpointFile}.
@@ -198,7 +200,8 @@ public record StoredManifest(
                 files,
                 blocks,
                 false,
-                List.of());
+                List.of(),
+                0);
     }
 
     public StoredManifest withCompression(boolean enabled) {
@@ -213,7 +216,25 @@ public record StoredManifest(
                 files,
                 blocks,
                 enabled,
-                unreadLists);
+                unreadLists,
+                formatLevel);
+    }
+
+    /** Records the level. Release 0.7.0 cannot read such a manifest, which is always compressed. */
+    public StoredManifest withFormatLevel(int level) {
+        return new StoredManifest(
+                cluster,
+                group,
+                epoch,
+                serial,
+                lsn,
+                completeUntil,
+                lastSequence,
+                files,
+                blocks,
+                true,
+                unreadLists,
+                level);
     }
 
     public StoredManifest withCompleteUntil(Instant time) {
@@ -228,7 +249,8 @@ public record StoredManifest(
                 files,
                 blocks,
                 compressed,
-                unreadLists);
+                unreadLists,
+                formatLevel);
     }
 
     /** Returns the files that are {@link BlockList}s. */
@@ -256,7 +278,8 @@ public record StoredManifest(
                 files,
                 all,
                 compressed,
-                unread);
+                unread,
+                formatLevel);
     }
 
     /** Returns the manifest without the lists whose blocks it contains. */
@@ -276,7 +299,8 @@ public record StoredManifest(
                 needed,
                 blocks,
                 compressed,
-                unreadLists);
+                unreadLists,
+                formatLevel);
     }
 
     /**

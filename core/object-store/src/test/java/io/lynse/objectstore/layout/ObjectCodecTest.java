@@ -154,6 +154,16 @@ class ObjectCodecTest {
     }
 
     @Test
+    void copiesOfAManifestKeepItsFormatLevel() {
+        StoredManifest manifest = MANIFEST.withFormatLevel(19).completeAtMostUntil(Instant.EPOCH);
+        var backup = new StoredBackup("c", "n", Instant.EPOCH, null, List.of(manifest));
+
+        assertThat(ByteBuffer.wrap(manifest.encode()).getInt(8)).isEqualTo(5);
+        assertThat(StoredManifest.decode(manifest.encode(), "key").formatLevel()).isEqualTo(19);
+        assertThat(StoredBackup.decode(backup.encode(), "key")).isEqualTo(backup);
+    }
+
+    @Test
     void aStandaloneBackupHasNoImage() {
         var backup = new StoredBackup("c", "n", Instant.now(), null, List.of(MANIFEST));
         assertThat(StoredBackup.decode(backup.encode(), "key")).isEqualTo(backup);
@@ -199,7 +209,7 @@ class ObjectCodecTest {
 
     @Test
     void aNewerVersionIsNotReportedAsCorruption() {
-        assertRejected(object("LYNSEMAN", 5), StoreFailure.MISCONFIGURED);
+        assertRejected(object("LYNSEMAN", 6), StoreFailure.MISCONFIGURED);
     }
 
     private static void assertRejected(byte[] bytes, StoreFailure expected) {

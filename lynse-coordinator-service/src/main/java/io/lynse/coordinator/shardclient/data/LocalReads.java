@@ -3,11 +3,12 @@ package io.lynse.coordinator.shardclient.data;
 import io.lynse.coordinator.shardclient.transport.LocalChannels;
 import io.lynse.model.page.RowSource;
 import io.lynse.model.request.Deadline;
+import io.lynse.wire.MemberSearches;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which reads of rows reach a member without gRPC.
+ * Decides which reads reach a member without gRPC.
  *
  * @param host null unless the member runs in this process
  */
@@ -18,9 +19,17 @@ public record LocalReads(@Nullable LocalChannels host, @Nullable String member) 
      * because only the call reports the plan.
      */
     public @Nullable RowSource source(ReadFence fence, int rowsMax, Deadline deadline) {
-        if (host == null || member == null) return null;
-        return RowSource.isSmall(rowsMax) && deadline.control().profile() == null
-                ? host.rowSources().of(member, fence.toMessage())
-                : null;
+        if (host == null || member == null || !bypassesGrpc(rowsMax, deadline)) return null;
+        return host.rowSources().of(member, fence.toMessage());
+    }
+
+    /** Like {@link #source}, for a search. */
+    public @Nullable MemberSearches searches(int hitsMax, Deadline deadline) {
+        if (host == null || member == null || !bypassesGrpc(hitsMax, deadline)) return null;
+        return host.searches().apply(member);
+    }
+
+    private static boolean bypassesGrpc(int rowsMax, Deadline deadline) {
+        return RowSource.isSmall(rowsMax) && deadline.control().profile() == null;
     }
 }

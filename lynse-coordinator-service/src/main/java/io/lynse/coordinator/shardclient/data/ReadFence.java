@@ -7,6 +7,8 @@ import io.lynse.model.cluster.ShardGroupId;
 public record ReadFence(ShardGroupId group, Epoch epoch, ReadConsistency consistency) {
 
     public enum ReadConsistency {
+        /** Like {@link #DEFAULT}, but a replica that holds a read lease needs no confirmation. */
+        LEASED,
         /**
          * The primary serves the read, or an in-sync replica does with the primary's confirmation.
          */
@@ -21,9 +23,10 @@ public record ReadFence(ShardGroupId group, Epoch epoch, ReadConsistency consist
         return io.lynse.wire.v1.ReadFence.newBuilder()
                 .setGroup(group.value())
                 .setPrimaryEpoch(epoch.value())
+                .setAllowLease(consistency == ReadConsistency.LEASED)
                 .setConsistency(
                         switch (consistency) {
-                            case DEFAULT -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
+                            case LEASED, DEFAULT -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
                             case STRONG -> io.lynse.wire.v1.ReadFence.Consistency.STRONG;
                             case UNCONFIRMED -> io.lynse.wire.v1.ReadFence.Consistency.UNCONFIRMED;
                         })

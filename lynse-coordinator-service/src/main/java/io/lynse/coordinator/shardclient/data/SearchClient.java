@@ -1,5 +1,6 @@
 package io.lynse.coordinator.shardclient.data;
 
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
 import io.lynse.coordinator.shardclient.transport.CallErrors;
@@ -18,6 +19,7 @@ import io.lynse.model.text.TextQuery;
 import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.AttachedVectorWire;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.MemberSearches;
 import io.lynse.wire.ScoreWire;
 import io.lynse.wire.TextWire;
 import io.lynse.wire.Wire;
@@ -41,9 +43,11 @@ import java.util.List;
 public final class SearchClient {
 
     private final NodeCalls calls;
+    private final LocalReads local;
 
-    public SearchClient(NodeCalls calls) {
+    public SearchClient(NodeCalls calls, LocalReads local) {
         this.calls = calls;
+        this.local = local;
     }
 
     /** Returns the BM25 statistics of the member's shard group. */
@@ -54,11 +58,12 @@ public final class SearchClient {
             RequestMemory memory,
             Deadline deadline) {
         try (var _ = MessageMemory.ofFilter(query.where(), memory)) {
-            var request =
-                    new BulkMessage(
-                            TextWire.request(collection, query)
-                                    .setFence(fence.toMessage())
-                                    .build());
+            var message = TextWire.request(collection, query).setFence(fence.toMessage()).build();
+            if (local.searches(0, deadline) instanceof MemberSearches member) {
+                return TextWire.statistics(
+                        charge(member.textStatistics(message, deadline), memory));
+            }
+            var request = new BulkMessage(message);
             CorpusStatistics reply =
                     receive(
                             () ->
@@ -93,6 +98,8 @@ public final class SearchClient {
         try (var _ = MessageMemory.ofFilter(query.where(), memory)) {
             var message = TextWire.request(collection, query).setFence(fence.toMessage());
             if (global != null) message.setStatistics(TextWire.statistics(global));
+            if (local.searches(query.k(), deadline) instanceof MemberSearches member)
+                return hits(charge(member.searchText(message.build(), deadline), memory));
             var request = new BulkMessage(message.build());
             return hits(
                     receive(
@@ -129,8 +136,12 @@ public final class SearchClient {
         try (var _ = MessageMemory.ofFilter(corpus, memory)) {
             var options = SearchOptions.newBuilder().setCollectionId(collection.value());
             if (corpus != null) options.setWhere(corpus.text());
-            var request =
-                    new BulkMessage(sparseRequest(fence, field, query).setOptions(options).build());
+            var message = sparseRequest(fence, field, query).setOptions(options).build();
+            if (local.searches(0, deadline) instanceof MemberSearches member) {
+                return AttachedVectorWire.statistics(
+                        charge(member.sparseStatistics(message, deadline), memory));
+            }
+            var request = new BulkMessage(message);
             SparseFrequencies reply =
                     receive(
                             () ->
@@ -157,11 +168,13 @@ public final class SearchClient {
             RequestMemory memory,
             Deadline deadline) {
         try (var _ = MessageMemory.ofFilter(options.where(), memory)) {
-            var request =
-                    new BulkMessage(
-                            sparseRequest(fence, field, query)
-                                    .setOptions(Wire.options(collection, options))
-                                    .build());
+            var message =
+                    sparseRequest(fence, field, query)
+                            .setOptions(Wire.options(collection, options))
+                            .build();
+            if (local.searches(options.k(), deadline) instanceof MemberSearches member)
+                return hits(charge(member.searchSparse(message, deadline), memory));
+            var request = new BulkMessage(message);
             return hits(
                     receive(
                             () ->
@@ -197,13 +210,15 @@ public final class SearchClient {
                             .setVector(Wire.vector(query.vector()))
                             .build();
             SearchReply reply =
-                    receive(
-                            () ->
-                                    ChunkedDownload.readAll(
-                                            calls.stub(deadline).searchVectorField(request),
-                                            memory),
-                            SearchReply.parser(),
-                            memory);
+                    local.searches(query.options().k(), deadline) instanceof MemberSearches member
+                            ? charge(member.searchVectorField(request, deadline), memory)
+                            : receive(
+                                    () ->
+                                            ChunkedDownload.readAll(
+                                                    calls.stub(deadline).searchVectorField(request),
+                                                    memory),
+                                    SearchReply.parser(),
+                                    memory);
             return new GroupHits(List.of(hits(reply)), reply.getHoldsTextIds());
         }
     }
@@ -243,6 +258,12 @@ public final class SearchClient {
                                     + MessageMemory.HIT_COPIES * reply.remaining());
                     return parser.parseFrom(reply);
                 });
+    }
+
+    private static <M extends MessageLite> M charge(M reply, RequestMemory memory) {
+        memory.countHeap(
+                MessageMemory.QUERY_BYTES + MessageMemory.HIT_COPIES * reply.getSerializedSize());
+        return reply;
     }
 
     private static SearchSparseRequest.Builder sparseRequest(

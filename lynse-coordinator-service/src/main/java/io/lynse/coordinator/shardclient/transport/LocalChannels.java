@@ -4,8 +4,10 @@ import io.grpc.ManagedChannelBuilder;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.model.page.RowSource;
 import io.lynse.model.request.Deadline;
+import io.lynse.wire.MemberSearches;
 import io.lynse.wire.v1.ReadFence;
 
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -16,12 +18,14 @@ import java.util.function.Supplier;
  * @param builder returns a builder of an in-process channel
  * @param eventQueries bypasses that channel, because a log query calls every shard group
  * @param rowSources bypasses that channel for small reads, whose rows then need no encoding
+ * @param searches returns the searches of a member, which bypass that channel if they are small
  */
 public record LocalChannels(
         NodeAddress host,
         Supplier<ManagedChannelBuilder<?>> builder,
         EventQueries eventQueries,
-        RowSources rowSources) {
+        RowSources rowSources,
+        Function<String, MemberSearches> searches) {
     /** The reads of rows of the host's members. */
     public interface RowSources {
         /**

@@ -46,7 +46,10 @@ class LocalChannelsTest {
                         NodeAddress.parse("grpc://127.0.0.1:1"),
                         () -> InProcessChannelBuilder.forName("host-" + opened.incrementAndGet()),
                         (_, _, request, _, _) -> request,
-                        (_, _) -> new OneRow());
+                        (_, _) -> new OneRow(),
+                        _ -> {
+                            throw new AssertionError("Unexpected search");
+                        });
         try (var clients = ShardClients.create(null, Tls.NONE, local)) {
             clients.at("grpc://127.0.0.1:2/g00-1");
             assertThat(opened).hasValue(0);
@@ -66,7 +69,10 @@ class LocalChannelsTest {
                         () -> InProcessChannelBuilder.forName("no-server"),
                         (member, fence, _, _, _) ->
                                 (member + " " + fence.getPrimaryEpoch()).getBytes(UTF_8),
-                        (_, _) -> new OneRow());
+                        (_, _) -> new OneRow(),
+                        _ -> {
+                            throw new AssertionError("Unexpected search");
+                        });
         var fence =
                 new ReadFence(
                         new ShardGroupId("g00"), new Epoch(7), ReadFence.ReadConsistency.DEFAULT);
@@ -91,7 +97,10 @@ class LocalChannelsTest {
                         NodeAddress.parse("grpc://127.0.0.1:1"),
                         () -> InProcessChannelBuilder.forName("no-server"),
                         (_, _, request, _, _) -> request,
-                        (_, _) -> new OneRow());
+                        (_, _) -> new OneRow(),
+                        _ -> {
+                            throw new AssertionError("Unexpected search");
+                        });
         var fence =
                 new ReadFence(
                         new ShardGroupId("g00"), new Epoch(7), ReadFence.ReadConsistency.DEFAULT);

@@ -26,6 +26,7 @@ import io.lynse.wire.TextWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.BatchSearchReply;
 import io.lynse.wire.v1.BatchSearchRequest;
+import io.lynse.wire.v1.CorpusStatistics;
 import io.lynse.wire.v1.ScoreRowsRequest;
 import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.SearchReply;
@@ -33,6 +34,7 @@ import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.SearchSparseRequest;
 import io.lynse.wire.v1.SearchTextRequest;
 import io.lynse.wire.v1.SearchVectorFieldRequest;
+import io.lynse.wire.v1.SparseFrequencies;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,11 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
 
     /** The size of a hit's id and score in the reply message, which holds a second copy of them. */
     private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
+
+    /** The signature of most handlers. */
+    public interface Handler<Q, R> {
+        R handle(Q request, RequestMemory memory, Deadline deadline);
+    }
 
     public SearchReply search(SearchRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
@@ -95,18 +102,20 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
         return new BulkMessage(reply.build());
     }
 
-    public BulkMessage textStatistics(SearchTextRequest request, RequestMemory memory) {
+    public CorpusStatistics textStatistics(
+            SearchTextRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
-        return new BulkMessage(
-                TextWire.statistics(
-                        engine.textStatistics(
-                                collection, query(request), memory, Deadlines.untilCancelled())));
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
+        return TextWire.statistics(
+                engine.textStatistics(collection, query(request), memory, deadline));
     }
 
-    public BulkMessage searchText(SearchTextRequest request, RequestMemory memory) {
+    public SearchReply searchText(
+            SearchTextRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
         TextStatistics global =
                 request.hasStatistics()
                         ? Replies.decode(
@@ -114,33 +123,30 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
                         : null;
         return reply(
                 collection,
-                engine.searchText(
-                        collection, query(request), global, memory, Deadlines.untilCancelled()),
+                engine.searchText(collection, query(request), global, memory, deadline),
                 memory);
     }
 
-    public BulkMessage sparseStatistics(SearchSparseRequest request, RequestMemory memory) {
+    public SparseFrequencies sparseStatistics(
+            SearchSparseRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
         SparseVector vector =
                 Replies.decode(
                         "vector", () -> AttachedVectorWire.sparseKeepingZeros(request.getVector()));
         SearchOptions options = request.getOptions();
         Condition corpus = options.hasWhere() ? new Condition(options.getWhere()) : null;
-        return new BulkMessage(
-                AttachedVectorWire.statistics(
-                        engine.sparseStatistics(
-                                collection,
-                                field(request),
-                                vector,
-                                corpus,
-                                memory,
-                                Deadlines.untilCancelled())));
+        return AttachedVectorWire.statistics(
+                engine.sparseStatistics(
+                        collection, field(request), vector, corpus, memory, deadline));
     }
 
-    public BulkMessage searchSparse(SearchSparseRequest request, RequestMemory memory) {
+    public SearchReply searchSparse(
+            SearchSparseRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
         SparseVector vector =
                 Replies.decode(
                         "vector", () -> AttachedVectorWire.sparseKeepingZeros(request.getVector()));
@@ -152,13 +158,15 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
                         vector,
                         options(request.getOptions()),
                         memory,
-                        Deadlines.untilCancelled()),
+                        deadline),
                 memory);
     }
 
-    public BulkMessage searchVectorField(SearchVectorFieldRequest request, RequestMemory memory) {
+    public SearchReply searchVectorField(
+            SearchVectorFieldRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
         var query =
                 new Query(
                         Replies.decode("vector", () -> Wire.vector(request.getVector())),
@@ -169,28 +177,24 @@ public record SearchHandlers(Engine engine, ReadCalls calls) {
         }
         return reply(
                 collection,
-                engine.searchVectorField(
-                        collection, request.getField(), query, memory, Deadlines.untilCancelled()),
+                engine.searchVectorField(collection, request.getField(), query, memory, deadline),
                 memory);
     }
 
-    public BulkMessage score(ScoreRowsRequest request, RequestMemory memory) {
+    public SearchReply score(ScoreRowsRequest request, RequestMemory memory, Deadline deadline) {
         CollectionId collection =
-                calls.readable(request.getFence(), request.getOptions().getCollectionId());
+                calls.readable(
+                        request.getFence(), request.getOptions().getCollectionId(), deadline);
         ScoreRequest decoded = Replies.decode("scorer", () -> ScoreWire.request(request));
-        return reply(
-                collection,
-                engine.score(collection, decoded, memory, Deadlines.untilCancelled()),
-                memory);
+        return reply(collection, engine.score(collection, decoded, memory, deadline), memory);
     }
 
-    private BulkMessage reply(CollectionId collection, Hits hits, RequestMemory memory) {
+    private SearchReply reply(CollectionId collection, Hits hits, RequestMemory memory) {
         memory.countHeap(hits.size() * HIT_BYTES);
-        return new BulkMessage(
-                SearchReply.newBuilder()
-                        .setHits(Wire.hits(hits))
-                        .setHoldsTextIds(holdsTextIds(collection))
-                        .build());
+        return SearchReply.newBuilder()
+                .setHits(Wire.hits(hits))
+                .setHoldsTextIds(holdsTextIds(collection))
+                .build();
     }
 
     private boolean holdsTextIds(CollectionId collection) {

@@ -46,7 +46,7 @@ public final class Fences {
      */
     public static Consistency consistency(ReadFence fence) {
         return switch (fence.getConsistency()) {
-            case DEFAULT -> Consistency.DEFAULT;
+            case DEFAULT -> fence.getAllowLease() ? Consistency.LEASED : Consistency.DEFAULT;
             case STRONG -> Consistency.STRONG;
             case UNCONFIRMED -> Consistency.UNCONFIRMED;
             case UNRECOGNIZED ->

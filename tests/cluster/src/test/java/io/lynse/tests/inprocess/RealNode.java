@@ -127,7 +127,9 @@ public final class RealNode implements AutoCloseable {
                             peers,
                             metadata,
                             MemberDriver.settings(
-                                    MemberDriver.SETTINGS.replicationTimeout(), CHECKSUM_INTERVAL),
+                                    MemberDriver.SETTINGS.replicationTimeout(),
+                                    CHECKSUM_INTERVAL,
+                                    true),
                             TIMER,
                             System::nanoTime);
             MetadataOwner owner =

@@ -123,6 +123,7 @@ class ReplicaReadsIT {
                 "false | POST | /search_range | {"
                         + POINTS
                         + ", \"vector\": [1, 2], \"threshold\": 9}",
+                "true  | POST | /collections/points/points/query | {\"query\": [1, 2]}",
                 "false | POST | /head | {" + POINTS + "}",
                 "true  | POST | /collections/points/points/scroll | {}",
                 "false | POST | /api/v1/query | {\"q\": \"from main\"}",
@@ -142,23 +143,6 @@ class ReplicaReadsIT {
         ApiResponse refused = send(api, method, path + "?read_from=nearest", body);
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains("read_from");
-    }
-
-    @Test
-    void anExactSearchGoesToThePrimary() {
-        String path = "/collections/points/points/query";
-        var search = Map.of("query", List.of(1, 2), "params", Map.of("exact", true));
-
-        eventually()
-                .until(
-                        () ->
-                                replicaReads(
-                                                replica,
-                                                () ->
-                                                        qdrant(replica)
-                                                                .post(path, search)
-                                                                .orFail(path))
-                                        == 0);
     }
 
     @Test
@@ -232,7 +216,7 @@ class ReplicaReadsIT {
     }
 
     @Test
-    void thePagesOfASearchReachOneMemberThroughDifferentNodes() throws IOException {
+    void thePagesOfASearchStayOnTheNodeThatReceivesThem() throws IOException {
         var graph = Map.<String, Object>of("database_name", "qdrant", "collection_name", "graph");
         send(
                         qdrant(primary),
@@ -259,7 +243,7 @@ class ReplicaReadsIT {
             var page2 = RequestBodies.merge(page1, Map.of("offset", 10));
             var page3 = Map.of("query", vector, "offset", 20);
             String query = "/collections/graph/points/query";
-            long first = replicaReads(primary, () -> primary.api().call("/search", page1));
+            long first = replicaReads(replica, () -> replica.api().call("/search", page1));
             long second = replicaReads(replica, () -> replica.api().call("/search", page2));
             long third =
                     replicaReads(replica, () -> qdrant(replica).post(query, page3).orFail(query));
@@ -276,7 +260,7 @@ class ReplicaReadsIT {
             assertThat(replicaReads(replica, () -> replica.api().call(fromPrimary, page1)))
                     .isZero();
         }
-        assertThat(servedByReplica).containsOnly(0L);
+        assertThat(servedByReplica).containsOnly(1L);
     }
 
     private void writePoint() throws IOException {

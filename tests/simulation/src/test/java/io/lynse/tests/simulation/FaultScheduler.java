@@ -1,6 +1,7 @@
 package io.lynse.tests.simulation;
 
 import io.lynse.metadata.MemberImage;
+import io.lynse.shard.replication.Event;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,9 @@ final class FaultScheduler {
      * <p>{@code CUT_OFF} isolates a node, and {@code CUT_BETWEEN} breaks one link. {@code
      * MEET_AGAIN} lets a deposed primary reach a restarted member first. {@code IN_VAIN} makes two
      * successive primaries append entries that cannot commit. {@code LONELY_LEADER} isolates the
-     * leading coordinator from a group. {@code FORCE} is a forced promotion.
+     * leading coordinator from a group. {@code FORCE} is a forced promotion. {@code FIREWALL}
+     * isolates a node that then seems dead, and {@code STOP} ends a node after it has returned its
+     * lease.
      */
     private enum Kind {
         CRASH(2),
@@ -43,7 +46,9 @@ final class FaultScheduler {
         COPIED_DISK(1),
         CLOCK(1),
         SUSPEND(0.5),
-        FORCE(2);
+        FORCE(2),
+        FIREWALL(2),
+        STOP(1);
 
         final double weight;
 
@@ -95,6 +100,8 @@ final class FaultScheduler {
         }
         if (sharedRandom.chance(0.4)) simulation.setCrashBetweenEffectsProbability(0.0003);
         for (Kind kind : Kind.values()) {
+            boolean needsLeases = kind == Kind.FIREWALL || kind == Kind.STOP;
+            if (needsLeases && !simulation.bug.usesReadLeases()) continue;
             RandomSource random = world.randomSource("fault " + kind);
             if (random.chance(kind == Kind.FORCE ? FORCE_PROBABILITY : KIND_PROBABILITY)) {
                 scheduleNext(kind, random);
@@ -197,8 +204,45 @@ final class FaultScheduler {
                     disturbClock(
                             random.chance(0.5) ? node.clock : pick(coordinators, random).clock(),
                             random);
+            case FIREWALL -> {
+                refuseConnections(node, duration / 4);
+                // The successor then inherits the lease of a member that may already be stale.
+                if (random.chance(0.6)) {
+                    schedule(
+                            random.between(0, 150 * World.MILLI),
+                            () -> {
+                                if (!stopped) crash(node.group.primary());
+                            });
+                }
+            }
+            case STOP -> {
+                node.deliver(new Event.Stopping());
+                schedule(
+                        duration / 20,
+                        () -> {
+                            if (!stopped) crash(node);
+                        });
+            }
             case FORCE -> forcePromotion(pick(simulation.groups, random), random);
             case SUSPEND -> suspend(node, pick(coordinators, random), duration, random.chance(0.5));
+        }
+    }
+
+    /** Isolates a running node, whose peers get "connection refused". */
+    private void refuseConnections(SimNode node, long duration) {
+        for (String other : simulation.network.addresses()) {
+            partitionPair(node.address, other, duration, true);
+        }
+        for (long delay = World.MILLI; delay < duration; delay += 50 * World.MILLI) {
+            schedule(
+                    delay,
+                    () -> {
+                        for (SimNode peer : node.group.nodes) {
+                            if (simulation.network.isCut(peer.address, node.address)) {
+                                peer.deliver(new Event.ConnectionRefused(node.identity()));
+                            }
+                        }
+                    });
         }
     }
 

@@ -181,6 +181,14 @@ public class PlantedBug {
         return equals(NONE);
     }
 
+    /**
+     * Returns whether replicas read under leases, as in production. The recorded seeds of the other
+     * bugs rely on a schedule without leases.
+     */
+    public boolean usesReadLeases() {
+        return equals(NONE);
+    }
+
     /** Returns whether a coordinator records that a group has data. */
     public boolean recordsData() {
         return true;

@@ -3,7 +3,6 @@ package io.lynse.tests.simulation;
 import io.lynse.coordinator.routing.ReadAttempts;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
-import io.lynse.tests.oracle.Violation;
 
 import java.util.ArrayList;
 
@@ -18,7 +17,6 @@ final class SimClient {
     private final int number;
     private final int keys;
     private long lastValue;
-    private boolean stopped;
 
     SimClient(Simulation simulation, int number, int keys) {
         this.simulation = simulation;
@@ -29,15 +27,11 @@ final class SimClient {
         scheduleNextRequest();
     }
 
-    void stop() {
-        stopped = true;
-    }
-
     private void scheduleNextRequest() {
         world.schedule(
                 random.between(0, 400 * World.MILLI),
                 () -> {
-                    if (stopped) return;
+                    if (simulation.areClientsStopped()) return;
                     SimCoordinator coordinator = simulation.anyCoordinator(random);
                     if (coordinator == null || simulation.isIdlePeriod()) {
                         scheduleNextRequest();
@@ -123,8 +117,9 @@ final class SimClient {
                 result -> {
                     if (done[0]) return;
                     done[0] = true;
-                    if (result.response().result() instanceof RequestResult.Readable(var applied)) {
-                        checkRead(group, key, applied.value(), result, readStart, need);
+                    if (result.response().result() instanceof RequestResult.Readable) {
+                        group.checkRead(
+                                key, result, readStart, need == ReadAttempts.Requirement.STRONG);
                     }
                     scheduleNextRequest();
                 });
@@ -135,48 +130,5 @@ final class SimClient {
                     done[0] = true;
                     scheduleNextRequest();
                 });
-    }
-
-    private void checkRead(
-            SimGroup group,
-            int key,
-            long applied,
-            SimRead.Result result,
-            Oracle.ReadStart readStart,
-            ReadAttempts.Requirement need) {
-        boolean strong = need == ReadAttempts.Requirement.STRONG;
-        if (strong && !result.unconfirmed().isEmpty()) {
-            throw new Violation("a strong read is always confirmed", result.toString());
-        }
-        // A member serves an unconfirmed read based on its assignment, even if it has since seen a
-        // later epoch.
-        long epoch =
-                result.unconfirmed().isEmpty()
-                        ? result.response().epoch()
-                        : result.response().assignmentEpoch();
-        switch (group.oracle.checkRead(key, applied, result.response().value(), epoch, readStart)) {
-            case CURRENT -> {}
-            case LOST_BRANCH -> world.counts.lostBranchReads++;
-            case STALE -> {
-                // Two documented exceptions: a read that is marked as unconfirmed, and a default
-                // read at a primary that does not know that it was deposed.
-                boolean deposed = group.image().epoch().value() > result.response().epoch();
-                if (!result.unconfirmed().isEmpty()) {
-                    world.counts.staleUnconfirmedReads++;
-                } else if (!strong && deposed) {
-                    world.counts.staleReads++;
-                } else {
-                    throw new Violation(
-                            "a read sees every acknowledged write",
-                            "key "
-                                    + key
-                                    + " at "
-                                    + applied
-                                    + ", but the acknowledged LSN was "
-                                    + readStart.acknowledged()
-                                    + (strong ? ", strong" : ""));
-                }
-            }
-        }
     }
 }

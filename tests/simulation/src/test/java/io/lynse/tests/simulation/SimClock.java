@@ -15,6 +15,7 @@ final class SimClock {
     private long wallOffset; // relative to the monotonic clock
     private boolean suspended;
     private long suspendedAt;
+    private long setBackAt = Long.MIN_VALUE; // the wall clock's last jump back, in simulation time
     private long wokeAt; // in simulation time
 
     SimClock(World world, String machine) {
@@ -63,7 +64,19 @@ final class SimClock {
 
     /** Makes the wall clock jump forward or back. */
     void jumpWallClock() {
-        wallOffset += random.between(-30 * World.SECOND, 30 * World.SECOND);
+        long jump = random.between(-30 * World.SECOND, 30 * World.SECOND);
+        wallOffset += jump;
+        if (jump < 0) setBackAt = world.now();
+    }
+
+    /**
+     * Returns whether the wall clock was set back around a suspend that has just ended. Neither
+     * clock may then show that the time has passed.
+     */
+    boolean mayHideSuspend() {
+        return wokeAt > 0
+                && world.now() - wokeAt < World.SECOND
+                && setBackAt > suspendedAt - World.SECOND;
     }
 
     void suspend() {

@@ -6,13 +6,17 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.shard.replication.ReadLease;
 import io.lynse.shard.replication.ReplicationSettings;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.tests.oracle.Violation;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** A simulated shard group, with its nodes and invariant checks. */
 public final class SimGroup {
@@ -23,6 +27,8 @@ public final class SimGroup {
     final List<SimNode> nodes = new ArrayList<>();
     private final Simulation simulation;
     private final List<String> addresses = new ArrayList<>();
+    private final Map<String, Long> deposedGrantsAt = new HashMap<>(); // by the receiver's URI
+    private Epoch highestLedEpoch = Epoch.NONE;
 
     /** Creates a group whose nodes are added later. */
     SimGroup(Simulation simulation, ShardGroupId id) {
@@ -78,6 +84,68 @@ public final class SimGroup {
     SimNode primary() {
         SimNode node = simulation.node(image().primary());
         return node != null ? node : nodes.getFirst();
+    }
+
+    /** Checks the result of a successful read. */
+    void checkRead(int key, SimRead.Result result, Oracle.ReadStart readStart, boolean strong) {
+        long applied = ((RequestResult.Readable) result.response().result()).applied().value();
+        if (strong && !result.unconfirmed().isEmpty()) {
+            throw new Violation("a strong read is always confirmed", result.toString());
+        }
+        // A member serves an unconfirmed read based on its assignment, even if it has since seen a
+        // later epoch.
+        long epoch =
+                result.unconfirmed().isEmpty()
+                        ? result.response().epoch()
+                        : result.response().assignmentEpoch();
+        switch (oracle.checkRead(key, applied, result.response().value(), epoch, readStart)) {
+            case CURRENT -> {}
+            case LOST_BRANCH -> simulation.world.counts.lostBranchReads++;
+            case STALE -> {
+                // The documented exceptions: a read that is marked as unconfirmed, a default read
+                // that
+                // a deposed primary served or granted, and a lease on a wrong clock.
+                boolean deposed =
+                        image().epoch().value() > result.response().epoch()
+                                && !result.response().mustBeCurrent();
+                if (!result.unconfirmed().isEmpty()) {
+                    simulation.world.counts.staleUnconfirmedReads++;
+                } else if (!strong && (deposed || result.response().wrongClock())) {
+                    simulation.world.counts.staleReads++;
+                } else {
+                    throw new Violation(
+                            "a read sees every acknowledged write",
+                            "key "
+                                    + key
+                                    + " at "
+                                    + applied
+                                    + ", but the acknowledged LSN was "
+                                    + readStart.acknowledged()
+                                    + (strong ? ", strong" : ""));
+                }
+            }
+        }
+    }
+
+    /** Records that a primary has persisted its epoch. */
+    void onEpochLed(Epoch epoch) {
+        if (epoch.compareTo(highestLedEpoch) > 0) highestLedEpoch = epoch;
+    }
+
+    /** Records a confirmation or a lease that a primary sends. */
+    void onGrant(MemberImage to, Epoch epoch) {
+        if (epoch.compareTo(highestLedEpoch) < 0) {
+            deposedGrantsAt.put(to.uri(), simulation.world.now());
+        }
+    }
+
+    /**
+     * Returns whether a replica may serve a read with a grant that a primary issued after its
+     * successor had begun. Only such a grant excuses a stale read.
+     */
+    boolean mayUseDeposedGrant(SimNode replica, long readArrivedAt) {
+        return deposedGrantsAt.get(replica.uri) instanceof Long grantedAt
+                && readArrivedAt - grantedAt < ReadLease.HONORED_FOR.toNanos();
     }
 
     void checkInSyncMembers() {

@@ -32,11 +32,19 @@ public final class SimNode {
      *     no such row or the request was not a read
      * @param epoch the highest epoch that the node had seen when it responded
      * @param assignmentEpoch the epoch of the last assignment that the node had adopted
+     * @param mustBeCurrent whether a replica served the read, and no deposed primary could excuse a
+     *     stale result
+     * @param wrongClock whether the node's clocks break the assumption of the leases
      */
     record NodeResponse(
-            RequestResult result, @Nullable Long value, long epoch, long assignmentEpoch) {
+            RequestResult result,
+            @Nullable Long value,
+            long epoch,
+            long assignmentEpoch,
+            boolean mustBeCurrent,
+            boolean wrongClock) {
         NodeResponse(RequestResult result, @Nullable Long value, long epoch) {
-            this(result, value, epoch, epoch);
+            this(result, value, epoch, epoch, false, false);
         }
     }
 
@@ -46,6 +54,7 @@ public final class SimNode {
     private final Simulation simulation;
     private final World world;
     private final ReplicationSettings settings;
+    private final LocalReader localReader;
     final SimClock clock;
     final RandomSource random;
 
@@ -74,15 +83,35 @@ public final class SimNode {
         this.address = SimNetwork.addressOf(uri);
         this.uri = uri;
         this.identities = usedIdentities;
-        this.settings = settings;
+        boolean leasesOff =
+                simulation.bug.usesReadLeases()
+                        && world.randomSource("settings " + address).chance(0.1);
+        this.settings = leasesOff ? withoutLeases(settings) : settings;
         random = world.randomSource("node " + address);
         clock = new SimClock(world, address);
         disk = new SimDisk(nextId());
         simulation.network.register(address, () -> process != null);
+        localReader = new LocalReader(simulation, this);
         start();
+        if (simulation.bug.usesReadLeases()) localReader.scheduleRead();
     }
 
-    long nanos() {
+    private static ReplicationSettings withoutLeases(ReplicationSettings settings) {
+        return new ReplicationSettings(
+                settings.replicationTimeout(),
+                settings.heartbeat(),
+                settings.idleDelay(),
+                settings.retry(),
+                settings.transferTimeout(),
+                settings.handOverTimeout(),
+                settings.checksumInterval(),
+                settings.pendingWritesMax(),
+                settings.deduplicationWindow(),
+                settings.applyLagMax(),
+                false);
+    }
+
+    public long nanos() {
         return clock.nanos();
     }
 
@@ -235,7 +264,8 @@ public final class SimNode {
 
     public void resume() {
         trace(5, () -> "goes on");
-        running().resume();
+        // A client's read can overtake the messages that have arrived in the meantime.
+        running().resume(localReader::read);
     }
 
     void failDisk() {

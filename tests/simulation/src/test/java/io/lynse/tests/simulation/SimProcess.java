@@ -11,6 +11,7 @@ import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.MemberReport;
+import io.lynse.shard.replication.ReadLease;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationSettings;
@@ -33,7 +34,7 @@ import java.util.function.LongFunction;
  */
 final class SimProcess {
 
-    private record PendingRequest(Consumer<SimNode.NodeResponse> reply, int key) {}
+    private record PendingRequest(Consumer<SimNode.NodeResponse> reply, int key, long arrivedAt) {}
 
     private static final long CHECKPOINT_ATTEMPT_INTERVAL = 50 * World.MILLI;
 
@@ -53,6 +54,7 @@ final class SimProcess {
     private boolean ended;
     private boolean diskFailed; // no further fsync completes
     private boolean paused;
+    private boolean leasesEnabled;
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final Map<Long, PendingRequest> pendingRequests = new HashMap<>();
     private long lastRequest;
@@ -116,8 +118,10 @@ final class SimProcess {
         paused = true;
     }
 
-    void resume() {
+    /** Resumes the process, which runs {@code first} before all deferred work. */
+    void resume(Runnable first) {
         paused = false;
+        first.run();
         while (!deferred.isEmpty() && !paused && !ended) deferred.remove().run();
     }
 
@@ -126,6 +130,10 @@ final class SimProcess {
     void probe(GroupView view, Consumer<MemberReport> reply) {
         whenAwake(
                 () -> {
+                    if (!leasesEnabled && view.metaEpoch() >= simulation.leasesFromMetaEpoch) {
+                        leasesEnabled = true;
+                        handle(new Event.LeasesEnabled());
+                    }
                     handle(new Event.ViewReceived(view, node.uri));
                     if (!ended) reply.accept(report());
                 });
@@ -154,9 +162,24 @@ final class SimProcess {
         whenAwake(
                 () -> {
                     long number = ++lastRequest;
-                    pendingRequests.put(number, new PendingRequest(reply, key));
-                    handle(request.apply(number));
+                    pendingRequests.put(number, new PendingRequest(reply, key, world.now()));
+                    Event event = request.apply(number);
+                    if (isCoveredByLease(event)) {
+                        world.counts.leasedReads++;
+                        respond(number, new RequestResult.Readable(new Lsn(applied)));
+                    } else {
+                        handle(event);
+                    }
                 });
+    }
+
+    /** A node serves such a read without an event. A planted bug needs the event. */
+    private boolean isCoveredByLease(Event event) {
+        return simulation.bug.equals(PlantedBug.NONE)
+                && event instanceof Event.Read read
+                && read.consistency() == Event.Consistency.LEASED
+                && core.readyLease() instanceof ReadLease lease
+                && lease.covers(read.fence(), node.nanos(), read.wallMillis());
     }
 
     void receive(MemberImage from, ReplicationMessage message) {
@@ -226,7 +249,10 @@ final class SimProcess {
     private void execute(Effect effect) {
         SimDisk disk = node.disk;
         switch (effect) {
-            case Effect.Persist(var persistentState) -> disk.state = persistentState;
+            case Effect.Persist(var persistentState) -> {
+                disk.state = persistentState;
+                node.group.onEpochLed(persistentState.ledEpoch());
+            }
             case Effect.Append(var lsn, var epoch, var id, var payload, int frames) -> {
                 disk.append(new SimEntry(epoch, id, (SimEntry.Change) payload, frames));
                 shipping.sendPendingToAll();
@@ -253,6 +279,9 @@ final class SimProcess {
             case Effect.Send(var to, var message) -> {
                 if (message instanceof ReplicationMessage.Ack ack && ack.idle()) {
                     world.counts.idleHeartbeats++;
+                }
+                if (message instanceof ReplicationMessage.ReadGrant) {
+                    node.group.onGrant(to, message.epoch());
                 }
                 if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep, _)) {
                     onStreamStart(to, keep);
@@ -375,7 +404,11 @@ final class SimProcess {
                         result,
                         value,
                         persistentState.seenEpoch().value(),
-                        assignmentEpoch.value()));
+                        assignmentEpoch.value(),
+                        simulation.bug.usesReadLeases()
+                                && core.leading() == null
+                                && !node.group.mayUseDeposedGrant(node, pending.arrivedAt),
+                        node.clock.mayHideSuspend()));
     }
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {

@@ -82,7 +82,9 @@ final class SimRead {
                             epoch,
                             attempts.requirement() == ReadAttempts.Requirement.STRONG
                                     ? Event.Consistency.STRONG
-                                    : Event.Consistency.DEFAULT,
+                                    : simulation.bug.usesReadLeases()
+                                            ? Event.Consistency.LEASED
+                                            : Event.Consistency.DEFAULT,
                             "");
             case ReadAttempts.Next.ReadUnconfirmed(var member, Epoch epoch, String reason) -> {
                 simulation.checkUnconfirmedReadAllowed(coordinator);
@@ -113,7 +115,8 @@ final class SimRead {
                                                 request,
                                                 new Fence(group, epoch),
                                                 consistency,
-                                                node.nanos() + timeout),
+                                                node.nanos() + timeout,
+                                                node.clock.wallMillis()),
                                 key,
                                 response ->
                                         simulation.network.send(

@@ -47,6 +47,7 @@ public final class Simulation {
     public final PlantedBug bug;
     final double trimProbability;
     final Durability durability;
+    final long leasesFromMetaEpoch;
 
     /** Whether the clients pause regularly, and the groups use the idle heartbeat interval. */
     final boolean hasIdlePeriods;
@@ -59,6 +60,7 @@ public final class Simulation {
     private final RandomSource crashRandom;
     private final RandomSource finalCheckRandom;
     private int addedNodes;
+    private boolean clientsStopped;
     private double crashBetweenEffectsProbability;
 
     /**
@@ -103,6 +105,7 @@ public final class Simulation {
         world = new World(seed, printTrace);
         this.hasIdlePeriods = hasIdlePeriods;
         this.bug = bug;
+        leasesFromMetaEpoch = firstVersionWithLeases(world, bug);
         network = new SimNetwork(world);
         crashRandom = world.randomSource("crashes amid effects");
         finalCheckRandom = world.randomSource("end");
@@ -152,6 +155,7 @@ public final class Simulation {
         this.world = world;
         this.hasIdlePeriods = hasIdlePeriods;
         this.bug = bug;
+        leasesFromMetaEpoch = firstVersionWithLeases(world, bug);
         network = new SimNetwork(world);
         crashRandom = world.randomSource("crashes amid effects");
         finalCheckRandom = world.randomSource("end");
@@ -206,7 +210,15 @@ public final class Simulation {
                 Duration.ofSeconds(2),
                 200,
                 100_000,
-                applyLagMax);
+                applyLagMax,
+                true);
+    }
+
+    /** Returns the first version of the metadata that permits leases. Some runs start before it. */
+    private static long firstVersionWithLeases(World world, PlantedBug bug) {
+        if (!bug.usesReadLeases()) return Long.MAX_VALUE;
+        RandomSource random = world.randomSource("finalization");
+        return random.chance(0.2) ? random.below(30) : 0;
     }
 
     static Outcome run(long seed) {
@@ -264,7 +276,11 @@ public final class Simulation {
     }
 
     public void stopClients() {
-        clients.forEach(SimClient::stop);
+        clientsStopped = true;
+    }
+
+    boolean areClientsStopped() {
+        return clientsStopped;
     }
 
     private boolean checkRecovered(SimGroup group) {

@@ -72,6 +72,7 @@ class SimulationPropertyTest {
         print("leases released for lack of connectivity", passed, counts -> counts.leasesReleased);
         print("stale reads at a deposed primary", passed, counts -> counts.staleReads);
         print("reads served by a replica", passed, counts -> counts.replicaReads);
+        print("reads under a lease", passed, counts -> counts.leasedReads);
         print("reads marked as unconfirmed", passed, counts -> counts.unconfirmedReads);
         print("stale reads among them", passed, counts -> counts.staleUnconfirmedReads);
         print("injected corruptions", passed, counts -> counts.corruptions);
@@ -94,6 +95,7 @@ class SimulationPropertyTest {
         assertThat(mean(passed, counts -> counts.faults)).isGreaterThanOrEqualTo(10);
         assertThat(mean(passed, counts -> counts.promotions)).isGreaterThanOrEqualTo(2);
         assertThat(mean(passed, counts -> counts.replicaReads)).isGreaterThanOrEqualTo(1);
+        assertThat(mean(passed, counts -> counts.leasedReads)).isGreaterThanOrEqualTo(50);
     }
 
     @Test
@@ -113,11 +115,12 @@ class SimulationPropertyTest {
 
     /**
      * In this run, a primary on a complete copy of its disk is paused, and is deposed before it
-     * starts to lead.
+     * starts to lead. The seed needs the schedule without leases.
      */
     @Test
     void aDeposedPrimaryOnARestoredDiskMayLackItsSuccessorsEntries() {
-        assertThatCode(() -> Simulation.run(3_222_888_871L)).doesNotThrowAnyException();
+        assertThatCode(() -> Simulation.run(3_222_888_871L, new PlantedBug(), false))
+                .doesNotThrowAnyException();
     }
 
     @Test

@@ -46,6 +46,7 @@ public final class World {
         long leasesReleased; // because another coordinator could reach more nodes
         long staleReads; // default reads at a deposed primary, a documented exception
         long replicaReads; // confirmed reads that a replica served
+        long leasedReads; // reads that a replica served at once, without a confirmation
         long unconfirmedReads; // reads marked as unconfirmed
         long staleUnconfirmedReads; // a subset of unconfirmedReads
         long corruptions;

@@ -45,7 +45,8 @@ final class BucketBugs {
                     own.files(),
                     own.blocks(),
                     own.compressed(),
-                    own.unreadLists());
+                    own.unreadLists(),
+                    own.formatLevel());
         }
     }
 

@@ -78,6 +78,11 @@ final class PlantedBugs {
         ALL.put("strongReadUnconfirmed", ReadBugs.StrongReadUnconfirmed::new);
         ALL.put("unconfirmedTooSoon", ReadBugs.UnconfirmedTooSoon::new);
         ALL.put("unconfirmedUntold", ReadBugs.UnconfirmedUntold::new);
+        ALL.put("noLeaseWait", ReadLeaseBugs.NoWait::new);
+        ALL.put("refusalEndsLease", ReadLeaseBugs.RefusalEndsLease::new);
+        ALL.put("noInheritedWait", ReadLeaseBugs.NoInheritedWait::new);
+        ALL.put("noWallClock", ReadLeaseBugs.NoWallClock::new);
+        ALL.put("ignoreTail", ReadLeaseBugs.IgnoreTail::new);
         ALL.put("cutInDoubtTail", FailoverBugs.CutInDoubtTail::new);
         ALL.put("timeoutIsRefusal", FailoverBugs.TimeoutIsRefusal::new);
         ALL.put("deposedLeadsOn", FailoverBugs.DeposedLeadsOn::new);

@@ -22,7 +22,8 @@ final class ReadBugs {
                                             long request,
                                             var fence,
                                             var consistency,
-                                            long deadline)
+                                            long deadline,
+                                            _)
                             && node.leading() != null
                             && consistency == Event.Consistency.DEFAULT
                     ? List.of(
@@ -41,7 +42,8 @@ final class ReadBugs {
                                             long request,
                                             var fence,
                                             var consistency,
-                                            long deadline)
+                                            long deadline,
+                                            _)
                             && consistency == Event.Consistency.STRONG
                     ? List.of(new Event.Read(request, fence, Event.Consistency.DEFAULT, deadline))
                     : List.of(event);
@@ -74,7 +76,8 @@ final class ReadBugs {
                                             long request,
                                             var fence,
                                             Event.Consistency _,
-                                            long deadline)
+                                            long deadline,
+                                            _)
                             && node.leading() == null
                     ? List.of(
                             new Event.Read(request, fence, Event.Consistency.UNCONFIRMED, deadline))
