@@ -48,7 +48,7 @@ record Fixture(Path root, JsonNode expected) {
     static final List<String> STREAM_VERSIONS = List.of("v3");
 
     /** The format versions that have an archive of a node with an object store. */
-    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4", "v15", "v18", "v20");
+    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4", "v15", "v18", "v20", "v23");
 
     /** The format versions that have a node and a cluster with attached vectors and blobs. */
     static final List<String> ATTACHMENT_VERSIONS = List.of("v5");
