@@ -5,7 +5,7 @@ import io.lynse.metadata.MemberImage;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,11 +82,7 @@ final class MemberChoice {
 
     /** Returns empty if no member is ready. */
     static Optional<Choice> choose(List<Candidate> members, Read read) {
-        List<Candidate> ready =
-                members.stream()
-                        .filter(Candidate::ready)
-                        .sorted(Comparator.comparingLong(each -> rank(each.member(), read.key())))
-                        .toList();
+        List<Candidate> ready = readyByRank(members, read.key());
         if (ready.isEmpty()) return Optional.empty();
         Candidate home = home(ready, read);
         if (read.affinity() == Affinity.REQUIRED) return Optional.of(new Choice(home.member, null));
@@ -95,7 +91,7 @@ final class MemberChoice {
         // A read without a fixed home has already drawn the first of its two choices.
         int comparedMax = isDrawn(home, read) ? 1 : 2;
         for (Candidate each : ready) {
-            if (each.equals(home) || isSlow(each, ready, read)) continue;
+            if (each.member.equals(home.member) || isSlow(each, ready, read)) continue;
             if (other == null || each.calls < other.calls) other = each;
             if (++compared == comparedMax) break;
         }
@@ -110,6 +106,19 @@ final class MemberChoice {
                         .findFirst()
                         .orElse(null);
         return Optional.of(new Choice(chosen.member, hedge));
+    }
+
+    /** Sorts by insertion, because each read calls this for about three members. */
+    private static List<Candidate> readyByRank(List<Candidate> members, long key) {
+        var ready = new ArrayList<Candidate>(members.size());
+        for (Candidate each : members) {
+            if (!each.ready) continue;
+            long rank = rank(each.member, key);
+            int at = ready.size();
+            while (at > 0 && rank(ready.get(at - 1).member, key) > rank) at--;
+            ready.add(at, each);
+        }
+        return ready;
     }
 
     private static Candidate home(List<Candidate> ready, Read read) {

@@ -1,6 +1,5 @@
 package io.lynse.coordinator.routing;
 
-import java.util.Arrays;
 
 /** The latencies of one member's latest reads of one workload. Thread-safe. */
 final class RecentLatencies {
@@ -27,10 +26,18 @@ final class RecentLatencies {
         long lowest = Long.MAX_VALUE;
         for (long i = Math.max(0, count - SAMPLES_FOR_SLOW); i < count; i++)
             lowest = Math.min(lowest, samples[(int) (i % SAMPLES_MAX)]);
-        long[] sorted = samples.clone();
-        Arrays.sort(sorted);
-        long high = count < SAMPLES_FOR_HEDGES ? 0 : sorted[SAMPLES_MAX - 2];
+        long high = count < SAMPLES_FOR_HEDGES ? 0 : secondHighest();
         summary = new Summary(lowest, high, nowNanos);
+    }
+
+    private long secondHighest() {
+        long highest = 0;
+        long second = 0;
+        for (long sample : samples) {
+            second = Math.max(second, Math.min(highest, sample));
+            highest = Math.max(highest, sample);
+        }
+        return second;
     }
 
     Summary summary() {
