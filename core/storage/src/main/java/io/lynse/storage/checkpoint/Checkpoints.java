@@ -352,6 +352,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         if (diskFull.getAsBoolean() || wal.isStalled())
             wal.retention().trimTo(covered.next(), limits);
         else eraser.trim(covered, limits);
+        if (covered.equals(wal.lastLsn())) wal.retention().releaseSpare();
     }
 
     /** Returns the last entry whose deleted data is in no file of this replica. */

@@ -63,9 +63,7 @@ final class GroupCommitWriter {
             dirty.add(segment);
             writtenBytes += run.end() - run.offset;
             unsyncedBytes += run.end() - run.offset;
-            if (run.end() > segment.header.capacity() / 2 && !skipsPreallocation()) {
-                files.prepareNext(segment.header.capacity());
-            }
+            if (!skipsPreallocation()) files.prepareNext(run.end(), segment.header.capacity());
         }
     }
 

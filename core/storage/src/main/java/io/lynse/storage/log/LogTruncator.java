@@ -121,6 +121,18 @@ final class LogTruncator {
         }
     }
 
+    /** See {@link SegmentFiles#onIdle}. */
+    void releaseSpare() throws IOException {
+        Segment current;
+        lock.lock();
+        try {
+            current = state.active();
+        } finally {
+            lock.unlock();
+        }
+        files.onIdle(current);
+    }
+
     /**
      * Removes the old frames that recycled files have after their last frame, and the spare file.
      */

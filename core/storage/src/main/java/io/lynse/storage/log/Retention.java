@@ -211,6 +211,16 @@ public final class Retention {
         }
     }
 
+    /** Deletes the preallocated file of a log that receives no entries. */
+    public void releaseSpare() {
+        lock.lock();
+        try {
+            thread.trim(truncator::releaseSpare);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Expires all pins to free disk space. The next trim deletes their entries. */
     public void expirePins() {
         List<LogPin> all;

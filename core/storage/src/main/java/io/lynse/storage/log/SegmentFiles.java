@@ -41,6 +41,9 @@ final class SegmentFiles {
     private boolean filling; // Whether a background preallocation is running.
     private boolean closed;
 
+    // Whether the log was idle since the current segment was created. Used only by the log thread.
+    private boolean wasIdle;
+
     private enum Spare {
         NONE,
         FILLING,
@@ -111,6 +114,7 @@ final class SegmentFiles {
      * @param sparse whether to skip zero-filling if there is no spare file
      */
     void create(Segment segment, boolean sparse) throws IOException {
+        wasIdle = false;
         SegmentHeader header = segment.header;
         boolean reuse;
         synchronized (this) {
@@ -187,9 +191,20 @@ final class SegmentFiles {
         setSpare(Spare.NONE);
     }
 
+    /** Frees the spare file of an idle log, unless the current segment is almost full. */
+    void onIdle(Segment current) throws IOException {
+        wasIdle = true;
+        if (!needsSpare(current.end(), current.header.capacity())) deleteSpare();
+    }
+
+    /** A slow log gets its spare late, so that it is not filled again after each idle moment. */
+    private boolean needsSpare(int usedBytes, int capacity) {
+        return usedBytes > (wasIdle ? capacity - capacity / 16 : capacity / 2);
+    }
+
     /** Starts preallocating the next file, so that it is ready when the current segment is full. */
-    void prepareNext(int capacity) {
-        if (capacityAfter(capacity) != capacityMax) return;
+    void prepareNext(int usedBytes, int capacity) {
+        if (!needsSpare(usedBytes, capacity) || capacityAfter(capacity) != capacityMax) return;
         synchronized (this) {
             if (spare != Spare.NONE) return;
             spare = Spare.FILLING;

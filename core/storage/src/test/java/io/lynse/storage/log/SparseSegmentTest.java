@@ -37,6 +37,20 @@ class SparseSegmentTest extends FaultyDiskLogFixture {
     }
 
     @Test
+    void anIdleLogGetsItsSpareOnlyWhenItsSegmentIsAlmostFull() {
+        while (!disk.list().contains("spare")) log.sync(append(ONE, 10)).join();
+        int files = disk.list().size();
+
+        log.retention().releaseSpare();
+        log.sync(append(ONE, 10)).join();
+        assertThat(disk.list()).doesNotContain("spare");
+
+        while (disk.list().size() < files) log.sync(append(ONE, 10)).join();
+        log.retention().releaseSpare();
+        assertThat(disk.list()).contains("spare");
+    }
+
+    @Test
     void zeroesSparseFileOnFullDisk() throws IOException {
         byte[] content = new byte[16_384];
         Arrays.fill(content, 0, 5_000, (byte) 7);
