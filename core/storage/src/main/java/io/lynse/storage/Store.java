@@ -208,6 +208,7 @@ public final class Store implements AutoCloseable {
                 new Dataset.Host(
                         checkpoints::requestCheckpoint,
                         disk::isExhausted,
+                        () -> disk.level() != DiskLevel.OK,
                         pipeline::hasPendingDrop));
         scrubber.start();
     }

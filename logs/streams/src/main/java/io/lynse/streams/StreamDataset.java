@@ -189,7 +189,7 @@ public final class StreamDataset implements Dataset, EventSource {
     public void start(Host host) {
         requestCheckpoint = host.requestCheckpoint();
         flusher.start(host.diskExhausted());
-        merger.start(host.diskExhausted(), requestCheckpoint);
+        merger.start(host.diskExhausted(), host.diskLow(), requestCheckpoint);
         if (!table.erasureLsn().equals(Lsn.NONE)) requestCheckpoint.run();
         corruptStreams()
                 .forEach(
@@ -207,6 +207,7 @@ public final class StreamDataset implements Dataset, EventSource {
         // A rewrite may have failed, or may have waited for disk space.
         if (table.blocks(BlockTotals::hasDeletions).stream().anyMatch(StreamMerger::needsRewrite))
             merger.request();
+        if (directory.takeIdIndexRequest()) merger.requestIdIndexes();
         retries.schedule(this::retryPostponedCommit, COMMIT_RETRY);
     }
 

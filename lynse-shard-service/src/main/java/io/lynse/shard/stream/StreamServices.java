@@ -37,7 +37,7 @@ public final class StreamServices implements AutoCloseable {
      */
     public record Options(Compression compression, long cacheBytesMax, long blocksMax) {
         public static final Options DEFAULT =
-                new Options(Compression.LZ4, 64 << 20, MemoryPlan.ofThisProcess().logBlocksMax());
+                new Options(Compression.ZSTD, 64 << 20, MemoryPlan.ofThisProcess().logBlocksMax());
     }
 
     private static final String CACHE_DIRECTORY = "segment-cache";
@@ -111,6 +111,9 @@ public final class StreamServices implements AutoCloseable {
         IdleCpuDetector cpu = IdleCpuDetector.ofThisMachine();
         // A busy compiler would not optimize the code, and the queries would delay the pushes.
         resources.afterFirstPush(() -> warmUp.startLogQlWhen(cpu::isIdle));
+        // A node that has only logs needs no vector kernels. A later quantization warms them up
+        // itself.
+        if (hasNoVectors) resources.afterFirstPush(engine::cancelWarmUp);
         warmUp.startWhen(
                 () ->
                         hasStreams

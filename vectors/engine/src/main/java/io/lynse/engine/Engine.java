@@ -362,6 +362,12 @@ public final class Engine implements RowSource, AutoCloseable {
         return store == null ? 0 : store.dataset(VectorDataset.class).catalog().largestId();
     }
 
+    /** Cancels the warm-up of the search kernels, unless it has begun. Does not block. */
+    public void cancelWarmUp() {
+        Store store = replica.storeIfOpen();
+        if (store != null) store.dataset(VectorDataset.class).cancelWarmUp();
+    }
+
     /**
      * Returns an LSN that grows after each change of a collection's rows, and possibly at a
      * restart. Does not open the collection.

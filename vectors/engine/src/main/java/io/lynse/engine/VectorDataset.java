@@ -157,6 +157,11 @@ final class VectorDataset implements Dataset {
         }
     }
 
+    void cancelWarmUp() {
+        StartupWarmUp started = warmUp;
+        if (started != null) started.cancel();
+    }
+
     boolean isWarmingUp() {
         StartupWarmUp started = warmUp;
         return (started != null && started.isRunning()) || resources.quantizedVectors.isWarmingUp();

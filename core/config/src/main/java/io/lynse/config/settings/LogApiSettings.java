@@ -39,7 +39,7 @@ public record LogApiSettings(
                         label = "CODEC",
                         choices = {"lz4", "zstd"},
                         help = "Compression of log segments. A node reads both formats.")
-                @DefaultValue("lz4")
+                @DefaultValue("zstd")
                 String compression,
         @Env("LYNSE_STORAGE_FLUSH_THRESHOLD")
                 @Setting(

@@ -30,11 +30,13 @@ public interface Dataset extends AutoCloseable {
      *
      * @param requestCheckpoint schedules a checkpoint
      * @param diskExhausted whether background writes should wait for free disk space
+     * @param diskLow whether files that only make reads faster should not be written
      * @param hasPendingDrop whether a drop that this node has accepted is not applied yet
      */
     record Host(
             Runnable requestCheckpoint,
             BooleanSupplier diskExhausted,
+            BooleanSupplier diskLow,
             BooleanSupplier hasPendingDrop) {}
 
     /** A consistent view of all rows, retained until it is closed. */

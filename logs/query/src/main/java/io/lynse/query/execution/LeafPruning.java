@@ -32,6 +32,7 @@ final class LeafPruning {
         private final ChunkCandidates candidates;
         List<EventChunk> chunks = List.of();
         private List<EventChunk> listed = List.of();
+        private boolean isSkipped;
 
         Listing(String stream, ChunkTree.Leaf leaf, ChunkCandidates candidates) {
             this.stream = stream;
@@ -44,6 +45,7 @@ final class LeafPruning {
         }
 
         long prunedEvents(EventRange range) {
+            if (isSkipped) return range.estimate(leaf.extent());
             return range.estimate(listed) - range.estimate(chunks);
         }
 
@@ -67,6 +69,7 @@ final class LeafPruning {
     private final EventRange range;
     private final EventSelection selection;
     private final LabelPruning labels;
+    private final List<byte[]> texts;
 
     // The chunks whose filters were fetched, and those of them that remained.
     private long probedChunks;
@@ -76,12 +79,18 @@ final class LeafPruning {
         this.range = range;
         this.selection = selection;
         this.labels = labels;
+        texts = selection.requiredTexts();
     }
 
+    /** Keeps the chunks at the ends of the range, so that the number of scanned events is exact. */
     void pruneLocal(Listing listing) {
+        ChunkCandidates found =
+                texts.isEmpty() ? ChunkCandidates.ALL : listing.leaf.idIndex().apply(texts);
+        listing.isSkipped =
+                found.equals(ChunkCandidates.NONE) && range.contains(listing.leaf.extent());
+        if (listing.isSkipped) return;
         try (Pending<Listing> started = startListing(listing)) {
-            started.await()
-                    .removeIf(chunk -> selection.rulesOutInMemory(chunk) && range.contains(chunk));
+            started.await().removeIf(chunk -> !found.includesChunk(chunk) && range.contains(chunk));
         }
         pruneByLabels(listing);
     }
@@ -165,7 +174,7 @@ final class LeafPruning {
                         .toList();
         if (listings.isEmpty()) return;
         List<String> words =
-                selection.requiredTexts().stream()
+                texts.stream()
                         .map(text -> new String(text, US_ASCII))
                         .filter(text -> text.length() >= ID_BYTES_MIN && !text.contains(" "))
                         .toList();

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -81,14 +82,33 @@ public sealed interface ChunkTree {
      * @param hasDeletions whether the file still includes deleted events
      * @param startListing starts to read the chunk index, and does not block. The wait throws
      *     Unavailable if the index is corrupt or unreadable.
+     * @param idIndex returns at least the chunks that contain all given texts, and can read a local
+     *     file
      */
     record Leaf(
             Extent extent,
             OptionalLong contentHash,
             boolean hasDeletions,
             boolean isRemote,
-            Supplier<Pending<List<EventChunk>>> startListing)
+            Supplier<Pending<List<EventChunk>>> startListing,
+            Function<List<byte[]>, ChunkCandidates> idIndex)
             implements ChunkTree {
+        /** Creates a leaf without an id index. */
+        public Leaf(
+                Extent extent,
+                OptionalLong contentHash,
+                boolean hasDeletions,
+                boolean isRemote,
+                Supplier<Pending<List<EventChunk>>> startListing) {
+            this(
+                    extent,
+                    contentHash,
+                    hasDeletions,
+                    isRemote,
+                    startListing,
+                    _ -> ChunkCandidates.ALL);
+        }
+
         /** Returns a leaf with one chunk that is in memory. */
         public static Leaf of(EventChunk chunk) {
             return new Leaf(

@@ -50,16 +50,6 @@ public enum EscapeMarker {
             states = others | bits;
         }
 
-        /** Returns whether earlier searches have shown that the events have none of the markers. */
-        @SuppressWarnings("EnumOrdinal")
-        public boolean areKnownAbsent(List<EscapeMarker> markers) {
-            int all = states;
-            for (int i = 0; i < markers.size(); i++)
-                if (((all >>> (2 * markers.get(i).ordinal())) & (KNOWN | PRESENT)) != KNOWN)
-                    return false;
-            return true;
-        }
-
         /** Returns the result of the search, which runs only if the result is not cached. */
         @SuppressWarnings("EnumOrdinal")
         public boolean has(EscapeMarker marker, Predicate<EscapeMarker> search) {

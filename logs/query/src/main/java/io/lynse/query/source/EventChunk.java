@@ -41,16 +41,6 @@ public interface EventChunk {
         return false;
     }
 
-    /** Is like {@link #lacks(RequiredValue)}, but uses only filters that are in memory. */
-    default boolean isKnownToLack(RequiredValue value) {
-        return false;
-    }
-
-    /** Is like {@link #lacks(RequiredText)}, but uses only filters that are in memory. */
-    default boolean isKnownToLack(RequiredText text) {
-        return false;
-    }
-
     /** Returns null if the chunk is in a memtable, or if it hides deleted events. */
     default @Nullable SegmentKey segmentKey() {
         return null;

@@ -65,15 +65,8 @@ public final class EventSelection {
 
     /** Returns true only if {@link #filter} would clear every row of the chunk. */
     public boolean rulesOut(EventChunk chunk) {
-        return rulesOutInMemory(chunk)
-                || (requiredValue != null && chunk.lacks(requiredValue))
+        return (requiredValue != null && chunk.lacks(requiredValue))
                 || (requiredText != null && chunk.lacks(requiredText));
-    }
-
-    /** Is like {@link #rulesOut}, but takes less than a microsecond and does no I/O. */
-    public boolean rulesOutInMemory(EventChunk chunk) {
-        return (requiredValue != null && chunk.isKnownToLack(requiredValue))
-                || (requiredText != null && chunk.isKnownToLack(requiredText));
     }
 
     /** Is like {@link #rulesOut}, but also runs the filters, which can read columns. */
@@ -124,6 +117,11 @@ public final class EventSelection {
             fields.addAll(read);
         }
         return fields;
+    }
+
+    /** See {@link RowTransform#sharedField}. */
+    public @Nullable String sharedField() {
+        return transforms.isEmpty() ? null : transforms.getLast().sharedField();
     }
 
     /** Returns whether no command can drop a row. */

@@ -26,6 +26,14 @@ public interface RowTransform {
     /** Returns false only if the action never changes or removes the value of this field. */
     boolean mayChange(String field);
 
+    /**
+     * Returns a field whose text many rows repeat, so that a page carries each text once. Releases
+     * before 0.8.0 cannot read such a page, so the command must be one that they cannot send.
+     */
+    default @Nullable String sharedField() {
+        return null;
+    }
+
     /** Returns an equivalent filter of whole chunks, if the action only drops rows. */
     default @Nullable ChunkFilter chunkFilter() {
         return null;

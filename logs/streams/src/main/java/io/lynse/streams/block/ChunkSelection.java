@@ -1,5 +1,6 @@
 package io.lynse.streams.block;
 
+import io.lynse.query.source.ChunkCandidates;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.ChunkTree.Extent;
 import io.lynse.query.source.EventChunk;
@@ -12,6 +13,7 @@ import io.lynse.streams.segment.SegmentDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -53,14 +55,20 @@ record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) 
         var leaves = new ArrayList<ChunkTree>();
         for (RemoteSegment segment : block.remote()) {
             if (!segment.object().overlaps(minTimeNanos, maxTimeNanos)) continue;
-            leaves.add(leaf(block, segment.object().description(), segment::startListing));
+            leaves.add(
+                    leaf(
+                            block,
+                            segment.object().description(),
+                            segment::startListing,
+                            _ -> ChunkCandidates.ALL));
         }
         for (StoredSegment segment : block.segments())
             leaves.add(
                     leaf(
                             block,
                             segment.description(),
-                            () -> () -> chunksOf(block.stream(), segment)));
+                            () -> () -> chunksOf(block.stream(), segment),
+                            segment.idIndex()::lookUp));
         Pending<List<EventChunk>> buffered =
                 () -> selected(block, block.buffer().chunksAfter(afterSequence));
         leaves.add(
@@ -77,7 +85,8 @@ record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) 
     private ChunkTree leaf(
             EventBlock block,
             SegmentDescription segment,
-            Supplier<Pending<List<EventChunk>>> start) {
+            Supplier<Pending<List<EventChunk>>> start,
+            Function<List<byte[]>, ChunkCandidates> idIndex) {
         Extent extent = block.extentOf(segment);
         boolean hasDeletions = extent.events() < segment.events();
         long hash = segment.eventHash();
@@ -87,7 +96,8 @@ record ChunkSelection(long minTimeNanos, long maxTimeNanos, long afterSequence) 
                 OptionalLong.of(hash),
                 hasDeletions,
                 block.isRemote(),
-                () -> start.get().map(all -> selected(block, all)));
+                () -> start.get().map(all -> selected(block, all)),
+                idIndex);
     }
 
     private List<EventChunk> selected(EventBlock block, List<EventChunk> chunks) {

@@ -27,6 +27,7 @@ public final class StoredSegment {
     private final StreamDirectory directory;
     private final StreamManifest.ListedSegment listed;
     private final SegmentFile file;
+    private final SegmentIdIndex idIndex;
     private final AtomicInteger references = new AtomicInteger(1);
     private volatile @Nullable String corruption;
 
@@ -40,6 +41,7 @@ public final class StoredSegment {
                         directory.resolve(listed.fileName()),
                         listed.description(),
                         this::onCorruption);
+        idIndex = new SegmentIdIndex(directory, this);
     }
 
     /**
@@ -101,6 +103,10 @@ public final class StoredSegment {
         return file;
     }
 
+    public SegmentIdIndex idIndex() {
+        return idIndex;
+    }
+
     /** Adds a reference. Returns false if the segment is already closed. */
     public boolean retain() {
         return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
@@ -110,6 +116,7 @@ public final class StoredSegment {
         int remaining = references.decrementAndGet();
         assert remaining >= 0 : listed.fileName() + " is released too often";
         if (remaining != 0) return;
+        idIndex.close();
         file.close();
         directory.release(listed.fileName());
     }

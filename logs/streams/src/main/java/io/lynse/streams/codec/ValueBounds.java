@@ -51,11 +51,6 @@ public record ValueBounds(int lengthMin, int lengthMax, long lowCharacters, long
         }
     }
 
-    public boolean hasCharactersOf(ValueBounds other) {
-        return (other.lowCharacters & ~lowCharacters) == 0
-                && (other.highCharacters & ~highCharacters) == 0;
-    }
-
     public boolean mayHave(byte lowerCase) {
         if (lowerCase < 0) return true;
         long characters = lowerCase < Long.SIZE ? lowCharacters : highCharacters;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,15 +31,20 @@ import java.util.stream.Stream;
 
 /**
  * The files of the log streams. Each file has a reference count, and is deleted when the count
- * reaches zero. Open segments, commits and pins hold the references. Thread-safe.
+ * reaches zero. Open segments, commits and pins hold the references. An id index has no count, and
+ * is deleted with its segment. Thread-safe.
  */
 public final class StreamDirectory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamDirectory.class);
     private static final Pattern MANIFEST = Pattern.compile("manifest_(\\d{1,18})");
 
+    private static final String SEGMENT = ".seg";
+    private static final String ID_INDEX = ".lookup";
+
     private final Path path;
     private final Map<String, Integer> references = new HashMap<>();
     private final Set<String> corrupt = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean idIndexesRequested = new AtomicBoolean();
     private volatile boolean created;
     private boolean closed;
 
@@ -48,6 +54,21 @@ public final class StreamDirectory implements AutoCloseable {
 
     static String manifestName(long generation) {
         return "manifest_" + generation;
+    }
+
+    /** Returns the name of the id index of a segment file. */
+    public static String idIndexName(String segment) {
+        return segment.replace(SEGMENT, ID_INDEX);
+    }
+
+    /** Records that a query has found an id index missing or corrupt. */
+    public void requestIdIndexes() {
+        idIndexesRequested.set(true);
+    }
+
+    /** Returns whether {@link #requestIdIndexes} was called since the last call of this method. */
+    public boolean takeIdIndexRequest() {
+        return idIndexesRequested.getAndSet(false);
     }
 
     public Path path() {
@@ -122,7 +143,8 @@ public final class StreamDirectory implements AutoCloseable {
         // The previous process may have stopped between renaming the manifest and this fsync.
         sync();
         for (String name : list()) {
-            if (!references.containsKey(name) && !kept.contains(name)) deleteQuietly(name);
+            String owner = name.endsWith(ID_INDEX) ? name.replace(ID_INDEX, SEGMENT) : name;
+            if (!references.containsKey(owner) && !kept.contains(owner)) deleteQuietly(name);
         }
     }
 
@@ -135,7 +157,9 @@ public final class StreamDirectory implements AutoCloseable {
                 references.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
         if (remaining != null) return;
         corrupt.remove(name);
-        if (!closed) deleteQuietly(name);
+        if (closed) return;
+        if (name.endsWith(SEGMENT)) deleteQuietly(idIndexName(name));
+        deleteQuietly(name);
     }
 
     /** Records that a file is corrupt, until its last reference is released. */
@@ -229,7 +253,7 @@ public final class StreamDirectory implements AutoCloseable {
     /** Returns the names of the segment files that have a reference. */
     public synchronized Set<String> referencedSegments() {
         return references.keySet().stream()
-                .filter(name -> name.endsWith(".seg"))
+                .filter(name -> name.endsWith(SEGMENT))
                 .collect(Collectors.toCollection(HashSet::new));
     }
 }

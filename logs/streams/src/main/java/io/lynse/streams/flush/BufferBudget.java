@@ -30,7 +30,7 @@ public final class BufferBudget {
 
     private final MemoryAccount memory;
     private final StreamCounters counters;
-    private volatile long appendedAtNanos = System.nanoTime();
+
     private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
 
     public BufferBudget(MemoryAccount memory, StreamCounters counters) {
@@ -124,14 +124,5 @@ public final class BufferBudget {
     synchronized void onReleased() {
         recordUsage();
         notifyAll();
-    }
-
-    void onAppended(long nowNanos) {
-        appendedAtNanos = nowNanos;
-    }
-
-    /** Returns the time since any replica has received events. */
-    long pauseNanos() {
-        return System.nanoTime() - appendedAtNanos;
     }
 }

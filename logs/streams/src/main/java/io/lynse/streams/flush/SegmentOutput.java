@@ -64,10 +64,6 @@ public final class SegmentOutput {
         try {
             for (Content content : contents) segments.add(writeWithoutFsync(content));
             directory.syncFiles(segments.stream().map(each -> each.listed().fileName()).toList());
-            for (StoredSegment segment : segments) {
-                // A segment with one chunk is soon merged.
-                if (segment.description().chunks() > 1) segment.file().preload();
-            }
             return segments;
         } catch (IOException | RuntimeException | Error failure) {
             segments.forEach(StoredSegment::release);

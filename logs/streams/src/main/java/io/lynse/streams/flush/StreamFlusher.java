@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 /**
  * Writes the memtables of one replica to segments. A memtable is flushed when it reaches the
  * threshold, when its block is sealed, when the {@link BufferBudget} is under pressure, when
- * ingestion pauses, and for a commit.
+ * ingestion pauses for a second, and for a commit.
  *
  * <p>The fsync of a small segment takes far longer than writing it, so small memtables are flushed
  * in batches. A segment is published only after the fsyncs of its batch, so every segment that a
@@ -46,13 +46,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** When ingestion pauses, memtables of this size are flushed, because segments scan faster. */
     private static final long IDLE_FLUSH_BYTES = 1 << 20;
 
-    /**
-     * A memtable of this size dominates the cost of a query, so a short pause of the whole process
-     * suffices. A single group pauses that long between any two pushes.
-     */
-    private static final long LARGE_BYTES = 4 << 20;
-
-    private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
+    /** A batch of flushes ends once its memtables have this size. */
+    private static final long BATCH_BYTES = 4 << 20;
 
     private static final int BACKLOG_FACTOR = 2;
 
@@ -82,7 +77,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     private volatile BooleanSupplier diskExhausted = () -> false;
     private volatile boolean inShortage;
     private final AtomicLong flushesSinceCommit = new AtomicLong();
-    private final AtomicBoolean pauseCheckScheduled = new AtomicBoolean();
+
     private volatile long appendedAtNanos = System.nanoTime();
 
     public StreamFlusher(
@@ -125,21 +120,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** Starts the flushes that are due after an append to the given blocks. */
     public void onAppended(List<EventBlock> blocks) {
         appendedAtNanos = System.nanoTime();
-        budget.onAppended(appendedAtNanos);
-        if (bufferedBytes() >= LARGE_BYTES && pauseCheckScheduled.compareAndSet(false, true))
-            tasks.schedule(this::checkPause, SHORT_PAUSE);
         if (canFlush() && blocks.stream().anyMatch(this::isDue)) requestFlush();
         budget.relieve();
-    }
-
-    private void checkPause() {
-        Duration remaining = SHORT_PAUSE.minusNanos(budget.pauseNanos());
-        if (remaining.isPositive() && bufferedBytes() >= LARGE_BYTES) {
-            tasks.schedule(this::checkPause, remaining);
-        } else {
-            pauseCheckScheduled.set(false);
-            if (canFlush()) requestFlush();
-        }
     }
 
     private long pauseNanos() {
@@ -181,7 +163,6 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         long bytes = block.buffer().heapBytes();
         return bytes >= thresholdBytes
                 || (bytes > 0 && block.sealed())
-                || (bytes >= LARGE_BYTES && budget.pauseNanos() >= SHORT_PAUSE.toNanos())
                 || (bytes >= IDLE_FLUSH_BYTES && pauseNanos() >= TICK.toNanos());
     }
 
@@ -232,7 +213,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     /** A batch releases its memory only at its end, so a large memtable ends the batch. */
     private List<EventBlock> firstBatch(Collection<EventBlock> blocks) {
         var batch = new ArrayList<EventBlock>();
-        long remainingBytes = Math.min(thresholdBytes, LARGE_BYTES);
+        long remainingBytes = Math.min(thresholdBytes, BATCH_BYTES);
         for (EventBlock block : blocks) {
             batch.add(block);
             remainingBytes -= block.buffer().heapBytes();

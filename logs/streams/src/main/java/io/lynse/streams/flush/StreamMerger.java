@@ -24,7 +24,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Merges the small segments of one replica's blocks, and rewrites the segments that have deleted
- * events. One task runs at a time, in the background.
+ * events. When neither is due, it builds missing id indexes. One task runs at a time, in the
+ * background.
  */
 public final class StreamMerger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamMerger.class);
@@ -36,6 +37,7 @@ public final class StreamMerger implements AutoCloseable {
     private final long smallBytes;
     private final TaskGroup tasks;
     private final StreamCounters counters;
+    private final IdIndexQueue idIndexes;
     // Positive while a task is queued or running. Two tasks would merge the same segments.
     private final AtomicLong requests = new AtomicLong();
     // The streams of the blocks that may have a due merge, by the blocks' first sequence numbers.
@@ -43,6 +45,7 @@ public final class StreamMerger implements AutoCloseable {
     private final AtomicBoolean searchRequested = new AtomicBoolean();
     // Log replay may expire segments whose files are already deleted, so merges wait for it.
     private volatile BooleanSupplier paused = () -> true;
+    private volatile BooleanSupplier skipsIdIndexes = () -> true;
     private volatile Runnable onRewritten = () -> {};
 
     /**
@@ -59,16 +62,20 @@ public final class StreamMerger implements AutoCloseable {
         this.smallBytes = smallBytes;
         this.tasks = tasks;
         this.counters = counters;
+        idIndexes = new IdIndexQueue(table);
     }
 
     /**
      * Allows merges and rewrites.
      *
+     * @param diskLow postpones id indexes, so that they cannot take the space of writes
      * @param rewritten runs when no block is left that can be rewritten
      */
-    public void start(BooleanSupplier diskExhausted, Runnable rewritten) {
+    public void start(BooleanSupplier diskExhausted, BooleanSupplier diskLow, Runnable rewritten) {
+        skipsIdIndexes = diskLow;
         onRewritten = rewritten;
         paused = diskExhausted;
+        idIndexes.addAll();
         request();
     }
 
@@ -78,8 +85,15 @@ public final class StreamMerger implements AutoCloseable {
         schedule();
     }
 
-    /** Looks for due merges in one block, in the background. */
+    /** Looks for missing id indexes in all blocks, in the background. */
+    public void requestIdIndexes() {
+        idIndexes.addAll();
+        schedule();
+    }
+
+    /** Looks for due merges and missing id indexes in one block, in the background. */
     public void requestFor(EventBlock block) {
+        idIndexes.add(block);
         addCandidate(block);
         schedule();
     }
@@ -138,6 +152,8 @@ public final class StreamMerger implements AutoCloseable {
             else addCandidate(block);
             return;
         }
+        if (skipsIdIndexes.getAsBoolean()) idIndexes.clear();
+        else if (idIndexes.buildNext()) schedule();
     }
 
     /**

@@ -239,7 +239,7 @@ final class ChunkEncoder {
         for (ColumnEncoder column : columns.values())
             fields.add(column.writeField(out, content, frames, fieldHashes));
 
-        var words = new WordIndex.Builder(out);
+        var words = new WordIndex.Builder(out, frames.compression());
         words.addTemplates(templates.dictionary(), templateInfo.valuesBytes());
         for (ColumnEncoder column : columns.values())
             words.addField(

@@ -4,7 +4,6 @@ import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
-import io.lynse.query.source.EscapeMarker;
 import io.lynse.streams.codec.ByteCursor;
 
 import org.jspecify.annotations.Nullable;
@@ -37,11 +36,8 @@ final class DirectoryCache {
             new AtomicReferenceArray<>(Math.clamp(BYTES_MAX / (8 * COLUMN_BYTES), 1, 1 << 18));
     private static final MemoryAccount MEMORY =
             MemoryPool.ofThisProcess()
-                    .sharedEvictable(MemoryUse.CHUNK_DIRECTORY_CACHE, DirectoryCache::evictForPool);
+                    .sharedEvictable(MemoryUse.CHUNK_DIRECTORY_CACHE, DirectoryCache::evict);
     private static final AtomicLong NEXT_KEY = new AtomicLong();
-
-    /** Shares the memory of this cache. */
-    static final IdFilterCache ID_FILTERS = new IdFilterCache(MEMORY);
 
     private record CachedDirectory(long key, ChunkDirectory directory, long bytes) {}
 
@@ -67,23 +63,6 @@ final class DirectoryCache {
         return directory;
     }
 
-    /** Loads the chunk's id filters, and records the escapes that its directory rules out. */
-    static void loadIdFilters(SegmentChunk chunk) {
-        FrameReader frames = chunk.file().newFrameReader();
-        ChunkDirectory directory = get(chunk, frames);
-        for (EscapeMarker marker : EscapeMarker.values())
-            if (!directory.mayHave((byte) marker.text().charAt(0)))
-                chunk.escapes().has(marker, _ -> false);
-        ID_FILTERS.put(chunk.ids(), IdFilters.read(directory, frames));
-        evict(MEMORY.usedBytes() - MEMORY.bytesMax());
-    }
-
-    private static void evictForPool(long bytes) {
-        long target = MEMORY.usedBytes() - bytes;
-        ID_FILTERS.evict(bytes);
-        evict(MEMORY.usedBytes() - target);
-    }
-
     /** Frees entries from a random slot on, and visits each slot at most once. */
     private static void evict(long bytes) {
         if (bytes <= 0) return;
@@ -97,7 +76,7 @@ final class DirectoryCache {
 
     /** Frees the entry of a chunk whose segment index is evicted. */
     static void remove(SegmentChunk chunk) {
-        ID_FILTERS.remove(chunk.ids());
+
         int slot = Math.floorMod(chunk.cacheKey(), SLOTS.length());
         CachedDirectory cached = SLOTS.get(slot);
         if (cached != null

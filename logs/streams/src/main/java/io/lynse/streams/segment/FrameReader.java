@@ -2,7 +2,6 @@ package io.lynse.streams.segment;
 
 import io.airlift.compress.v3.Decompressor;
 import io.airlift.compress.v3.lz4.Lz4JavaDecompressor;
-import io.airlift.compress.v3.zstd.ZstdJavaDecompressor;
 import io.lynse.model.Checksums;
 import io.lynse.streams.codec.BloomPages;
 import io.lynse.streams.codec.ByteCursor;
@@ -69,7 +68,7 @@ final class FrameReader {
     private Decompressor decompressor(int codec) {
         if (codec == FrameWriter.LZ4) return new Lz4JavaDecompressor();
         if (codec != FrameWriter.ZSTD) throw corrupt("unknown compression " + codec);
-        if (zstd == null) zstd = new ZstdJavaDecompressor();
+        if (zstd == null) zstd = Zstandard.decompressor();
         return zstd;
     }
 
@@ -79,18 +78,6 @@ final class FrameReader {
                 position + (long) BloomPages.pageOf(hash, pages) * ChunkDirectory.BLOOM_PAGE_BYTES;
         return BloomPages.mayContain(
                 readChecksummed(page, ChunkDirectory.BLOOM_PAGE_BYTES), 0, hash);
-    }
-
-    /**
-     * Returns the verified pages of a Bloom filter, each with its checksum, and less than a page of
-     * padding.
-     */
-    byte[] readBloomFilter(long position, int pages) {
-        int length = pages * ChunkDirectory.BLOOM_PAGE_BYTES;
-        byte[] bytes = readUnverified(position, length);
-        for (int start = 0; start < length; start += ChunkDirectory.BLOOM_PAGE_BYTES)
-            verifyElement(position, bytes, start, ChunkDirectory.BLOOM_PAGE_BYTES);
-        return bytes;
     }
 
     /** Reads bytes that end with their checksum, and verifies it. */

@@ -2,14 +2,15 @@ package io.lynse.streams.segment;
 
 import io.airlift.compress.v3.Compressor;
 import io.airlift.compress.v3.lz4.Lz4JavaCompressor;
-import io.airlift.compress.v3.zstd.ZstdJavaCompressor;
 import io.lynse.model.Checksums;
 import io.lynse.streams.codec.BloomPages;
 import io.lynse.streams.codec.ByteSink;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Writes frames, the units of compression and checksums. See {@link SegmentFormat}. The Java codecs
- * are used because the native ones must extract a library to a writable directory. Not thread-safe.
+ * Writes frames, the units of compression and checksums. See {@link SegmentFormat}. Not
+ * thread-safe.
  */
 final class FrameWriter {
     static final int PLAIN = 0;
@@ -17,17 +18,29 @@ final class FrameWriter {
     static final int ZSTD = 2;
     private static final int COMPRESSED_BYTES_MIN = 64;
 
-    private final int codec;
-    private final Compressor compressor;
+    /** Zstandard takes 10 µs to start decoding any frame, and saves little in a small one. */
+    private static final int ZSTD_BYTES_MIN = 4 << 10;
+
+    private final Compressor lz4 = new Lz4JavaCompressor();
+    private final @Nullable Compressor zstd;
 
     FrameWriter(Compression compression) {
-        codec = compression == Compression.LZ4 ? LZ4 : ZSTD;
-        compressor = codec == LZ4 ? new Lz4JavaCompressor() : new ZstdJavaCompressor();
+        zstd = compression == Compression.ZSTD ? Zstandard.compressor() : null;
+    }
+
+    Compression compression() {
+        return zstd == null ? Compression.LZ4 : Compression.ZSTD;
     }
 
     /** Appends a frame that is compressed if that makes it smaller. Returns the frame's length. */
     int write(ByteSink content, ByteSink out) {
         if (content.size() < COMPRESSED_BYTES_MIN) return writePlain(content, out);
+        return zstd != null && content.size() >= ZSTD_BYTES_MIN
+                ? write(ZSTD, zstd, content, out)
+                : write(LZ4, lz4, content, out);
+    }
+
+    private static int write(int codec, Compressor compressor, ByteSink content, ByteSink out) {
         int start = out.size();
         out.writeByte(codec);
         out.writeVarint(content.size());

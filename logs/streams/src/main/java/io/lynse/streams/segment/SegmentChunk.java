@@ -26,7 +26,6 @@ record SegmentChunk(
         ChunkEntry entry,
         long cacheKey,
         EscapeMarker.Cache escapes,
-        IdFilterCache.Slot ids,
         AtomicReference<@Nullable ValueFilter> recentFilter)
         implements EventChunk {
     SegmentChunk(
@@ -34,9 +33,8 @@ record SegmentChunk(
             long offset,
             ChunkEntry entry,
             long cacheKey,
-            EscapeMarker.Cache escapes,
-            IdFilterCache.Slot ids) {
-        this(file, offset, entry, cacheKey, escapes, ids, new AtomicReference<>());
+            EscapeMarker.Cache escapes) {
+        this(file, offset, entry, cacheKey, escapes, new AtomicReference<>());
     }
 
     @Override
@@ -70,42 +68,7 @@ record SegmentChunk(
     }
 
     @Override
-    public boolean isKnownToLack(RequiredValue value) {
-        IdFilters filters = ids.filters();
-        return filters != null
-                && filters.lacksValue(value)
-                && (escapes.areKnownAbsent(EscapeMarker.COLOURS)
-                        || isKnownUncoloured(value.field()));
-    }
-
-    private boolean isKnownUncoloured(String field) {
-        ValueFilter filter = recentFilter.get();
-        return filter != null && filter.pages() > 0 && filter.field().equals(field);
-    }
-
-    @Override
-    public boolean isKnownToLack(RequiredText text) {
-        IdFilters filters = ids.filters();
-        return filters != null
-                && filters.lacksWord(text.text())
-                && escapes.areKnownAbsent(text.hiding());
-    }
-
-    /** Loads the id filters for later lookups, if the text can be an id and the cache has room. */
-    private void maybeLoadIdFilters(byte[] text) {
-        if (text.length < IdFilters.ID_BYTES_MIN
-                || ids.filters() != null
-                || !DirectoryCache.ID_FILTERS.hasRoom()) return;
-        file.readForQuery(
-                () -> {
-                    DirectoryCache.loadIdFilters(this);
-                    return true;
-                });
-    }
-
-    @Override
     public boolean lacks(RequiredValue value) {
-        maybeLoadIdFilters(value.text());
         ValueFilter filter = recentFilter.get();
         if (filter == null || !filter.field().equals(value.field())) {
             filter = ValueFilter.locate(this, value.field());
@@ -116,7 +79,6 @@ record SegmentChunk(
 
     @Override
     public boolean lacks(RequiredText text) {
-        maybeLoadIdFilters(text.text());
         if (!file.readForQuery(() -> WordSearch.rulesOut(this, text.text()))) return false;
         try (var stored = new SegmentChunkReader(this, () -> {})) {
             return !text.mayBeHiddenIn(stored);

@@ -105,16 +105,6 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     /**
-     * Caches the directories and id filters of a new segment, so that its first lookup needs no I/O
-     * to skip a chunk.
-     *
-     * @throws CorruptSegmentException if one of them is corrupt
-     */
-    public void preload() throws IOException {
-        readForMaintenance(() -> index().forEach(DirectoryCache::loadIdFilters));
-    }
-
-    /**
      * Reads the whole file, and compares it with the description.
      *
      * @param onBytesRead receives the length of each read, and may block to limit the rate
@@ -174,14 +164,7 @@ public final class SegmentFile implements AutoCloseable {
         long offset = SegmentFormat.HEADER_BYTES;
         long cacheKey = DirectoryCache.newKeys(entries.size());
         for (ChunkEntry entry : entries) {
-            index.add(
-                    new SegmentChunk(
-                            this,
-                            offset,
-                            entry,
-                            cacheKey++,
-                            new EscapeMarker.Cache(),
-                            new IdFilterCache.Slot()));
+            index.add(new SegmentChunk(this, offset, entry, cacheKey++, new EscapeMarker.Cache()));
             offset += entry.bytes();
         }
         return List.copyOf(index);

@@ -141,8 +141,7 @@ public final class SegmentIndex {
                 offsets[chunk],
                 entries.get(chunk),
                 firstCacheKey + chunk,
-                escapes.get(chunk),
-                IdFilterCache.Slot.disabled());
+                escapes.get(chunk));
     }
 
     /** Returns the chunks, which read from the source. */

@@ -66,8 +66,7 @@ final class StoredLabelRows implements LabelRows {
                         in.position(),
                         entry,
                         DirectoryCache.NO_KEY,
-                        escapes,
-                        IdFilterCache.Slot.disabled());
+                        escapes);
     }
 
     /** Appends at least one row. */

@@ -59,8 +59,15 @@ record WordIndex(boolean splitsWords, ValueBounds literals, Map<Integer, WordFil
         private final Map<Integer, WordFilter> filters = new LinkedHashMap<>();
         private boolean splitsWords;
 
-        Builder(ByteSink out) {
+        private final int storedBytesPerFilterByteMin;
+
+        /**
+         * Zstandard stores values in about half the bytes of LZ4, which must not cost them their
+         * filters.
+         */
+        Builder(ByteSink out, Compression compression) {
             this.out = out;
+            storedBytesPerFilterByteMin = compression == Compression.LZ4 ? 2 : 1;
         }
 
         void addTemplates(BytesDictionary templates, int storedBytes) {
@@ -88,11 +95,14 @@ record WordIndex(boolean splitsWords, ValueBounds literals, Map<Integer, WordFil
             addFilter(index, keys, storedBytes);
         }
 
-        /** Omits a filter that exceeds half of the stored values, as that of Base64 text does. */
+        /**
+         * Omits a filter that is large compared with the stored values, as that of Base64 text
+         * does.
+         */
         private void addFilter(int column, WordKeys keys, int storedBytes) {
             long[] hashes = keys.hashes();
-            if (BloomPages.pageCount(hashes.length) * BloomPages.PAGE_BYTES > storedBytes / 2)
-                return;
+            if (BloomPages.pageCount(hashes.length) * BloomPages.PAGE_BYTES
+                    > storedBytes / storedBytesPerFilterByteMin) return;
             int offset = out.size();
             filters.put(
                     column,

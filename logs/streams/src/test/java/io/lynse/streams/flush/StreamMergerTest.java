@@ -40,6 +40,7 @@ class StreamMergerTest {
                         started.release();
                         return isFirst && finish.join();
                     },
+                    () -> false,
                     () -> {});
             started.acquireUninterruptibly();
 

@@ -131,7 +131,7 @@ class ChunkPruningPropertyTest {
                                 Stream.generate(() -> others.apply(id(random))).limit(ROWS),
                                 Stream.of(place.apply(id))));
         try (var segment = write(batches)) {
-            segment.preload();
+
             List<EventChunk> chunks = List.of(new BatchChunk(batches), segment.chunks().getFirst());
             assertThat(chunks)
                     .allMatch(chunk -> hasMatch(QueryPlanner.plan(id).selection(), chunk));

@@ -47,10 +47,15 @@ public final class StartupWarmUp implements AutoCloseable {
         return thread.isAlive();
     }
 
+    /** Cancels the wait for an idle moment. Does not block. */
+    public void cancel() {
+        stop.countDown();
+    }
+
     /** Cancels the wait for an idle moment, and waits for the thread. */
     @Override
     public void close() {
-        stop.countDown();
+        cancel();
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {
