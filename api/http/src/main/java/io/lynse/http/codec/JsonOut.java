@@ -76,18 +76,28 @@ public final class JsonOut extends ResponseBuffer {
     public JsonOut string(String text) {
         ensureCapacity(text.length() + 2);
         put('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c >= 0x20 && c < 0x7F && c != '"' && c != '\\') {
-                ensureCapacity(1);
-                put(c);
-            } else {
-                i += writeSpecialChar(text, i, c);
-            }
-        }
+        for (int i = copyPlain(text, 0); i < text.length(); i = copyPlain(text, i + 1))
+            i += writeSpecialChar(text, i, text.charAt(i));
         ensureCapacity(1);
         put('"');
         return this;
+    }
+
+    /**
+     * Copies the characters that need no escape and no encoding, and returns the index after them.
+     */
+    private int copyPlain(String text, int from) {
+        ensureCapacity(text.length() - from);
+        byte[] target = bytes;
+        int shift = size - from;
+        int at = from;
+        for (; at < text.length(); at++) {
+            char c = text.charAt(at);
+            if (c < 0x20 || c >= 0x7F || c == '"' || c == '\\') break;
+            target[shift + at] = (byte) c;
+        }
+        size = shift + at;
+        return at;
     }
 
     /**

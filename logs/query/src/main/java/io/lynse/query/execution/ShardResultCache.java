@@ -17,10 +17,15 @@ import java.util.WeakHashMap;
 /**
  * Caches responses by view and request, and evicts the least recently used. A write changes the
  * view version, so an entry is never stale. A request for another version of a replica removes the
- * replica's entries, because they can have no more hits. Thread-safe.
+ * replica's entries, because they can have no more hits.
+ *
+ * <p>A large response is stored only when it is requested for the second time. Most pages of lines
+ * are never requested again, and the garbage collector would copy each of them several times.
+ * Thread-safe.
  */
 final class ShardResultCache {
     private static final int ENTRY_OVERHEAD_BYTES = 240;
+    private static final int SMALL_RESPONSE_BYTES_MAX = 16 << 10;
 
     /** The buffer wraps the request, because a buffer is compared by content. */
     record Key(long version, long lastSequence, ByteBuffer request) {}
@@ -28,7 +33,9 @@ final class ShardResultCache {
     /** The version of a replica that was last requested, and the keys of its entries. */
     private record Generation(long version, Set<Key> keys) {}
 
-    private record CachedResponse(byte[] response, Generation generation) {}
+    /** The response is null if it is large, and was requested once. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record CachedResponse(byte @Nullable [] response, Generation generation) {}
 
     /** Its monitor also guards the other fields, because an eviction changes a generation. */
     private final LruCache<Key, CachedResponse> responses;
@@ -58,9 +65,10 @@ final class ShardResultCache {
                 generations.put(source, new Generation(key.version, new HashSet<>()));
             }
             CachedResponse cached = responses.get(key);
-            if (cached == null) misses++;
+            byte[] response = cached == null ? null : cached.response;
+            if (response == null) misses++;
             else hits++;
-            return cached == null ? null : cached.response;
+            return response;
         }
     }
 
@@ -72,8 +80,12 @@ final class ShardResultCache {
         synchronized (responses) {
             Generation generation = generations.get(source);
             if (generation == null || generation.version != key.version) return;
-            long bytes = (long) key.request.capacity() + response.length;
-            if (responses.offer(key, new CachedResponse(response, generation), bytes))
+            boolean stores =
+                    response.length <= SMALL_RESPONSE_BYTES_MAX || generation.keys.contains(key);
+            responses.remove(key);
+            long bytes = (long) key.request.capacity() + (stores ? response.length : 0);
+            if (responses.offer(
+                    key, new CachedResponse(stores ? response : null, generation), bytes))
                 generation.keys.add(key);
         }
     }

@@ -94,6 +94,8 @@ class ResponseMemoryTest {
                     new ShardRequest.Aggregate(
                                     new ShardRequest.Scope(BY_TEXT, Long.MIN_VALUE, Long.MAX_VALUE))
                             .encode();
+            // A large response is cached at its second request.
+            executor.execute(request, shard, TwoShards.minute());
             try (RequestMemory sending = executor.newResponseMemory()) {
                 Runnable respond =
                         () ->

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 class ShardResultCacheTest {
     private final TwoShards replicas = new TwoShards();
@@ -84,6 +85,21 @@ class ShardResultCacheTest {
         assertThat(cache.get(source, key(1))).isNull();
         assertThat(cache.get(source, key(0))).isNotNull();
         assertThat(cache.bytes()).isLessThanOrEqualTo(5000);
+    }
+
+    @Test
+    void storesALargeResponseOnlyWhenItIsRequestedAgain() {
+        var cache = new ShardResultCache(1 << 20);
+        var page = new byte[100_000];
+        assertThat(cache.get(source, key(0))).isNull();
+        cache.put(source, key(0), page);
+        assertThat(cache.bytes()).isLessThan(1_000);
+
+        assertThat(cache.get(source, key(0))).isNull();
+        cache.put(source, key(0), page);
+
+        assertThat(cache.get(source, key(0))).isSameAs(page);
+        assertThat(List.of(cache.hits(), cache.misses())).containsExactly(1L, 2L);
     }
 
     @Test

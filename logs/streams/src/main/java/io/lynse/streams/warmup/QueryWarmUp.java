@@ -43,6 +43,12 @@ public final class QueryWarmUp implements AutoCloseable {
                     "level=error | timechart span=1m count",
                     "* | stats avg(duration), p95(duration) by path");
 
+    /** Grafana draws this beside the lines of a search. */
+    private static final String VOLUME =
+            "sum by (app) (count_over_time({app=~`.+`} |~ `(?i)denied` [2s]))";
+
+    private static final long RANGE_NANOS = Duration.ofSeconds(8).toNanos();
+
     private static final long POLL_MILLIS = 1_000;
     private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
     private static final long COORDINATOR_BYTES_MAX = 4 << 20;
@@ -133,6 +139,18 @@ public final class QueryWarmUp implements AutoCloseable {
             var lines = new LongAdder();
             for (int i = 0; i < LOOKUPS && !isStopped(); i++) {
                 if (i > 0 && i % (LOOKUPS / SyntheticStream.OPENINGS) == 0) stream.reopen();
+                if (i % 5 == 3)
+                    logQl.range(
+                            VOLUME, 0, RANGE_NANOS, RANGE_NANOS / 4, Deadline.after(QUERY_TIMEOUT));
+                if (i % 5 == 4)
+                    logQl.entries(
+                            "{app=~`.+`} |= `" + SyntheticStream.id(10 * i).substring(17) + "`",
+                            0,
+                            Long.MAX_VALUE,
+                            ROWS_MAX,
+                            LogQl.Direction.BACKWARD,
+                            _ -> {},
+                            Deadline.after(QUERY_TIMEOUT));
                 String query =
                         switch (i % 10) {
                             case 0 -> "{app=`app-1`}";
