@@ -6,6 +6,7 @@ import io.lynse.query.logql.LogEntry;
 import jakarta.servlet.http.HttpServletRequest;
 
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,16 +32,24 @@ enum EntryEncoding {
     /** Returns the data of a query response. The entries of a stream keep their order. */
     Map<String, Object> result(List<LogEntry> entries) {
         var streams = new LinkedHashMap<Map<String, String>, List<LogEntry>>();
-        List<LogEntry> last = new ArrayList<>();
+        // Most entries share the maps of their labels, so few of them need a copy as a key.
+        var byInstance = new IdentityHashMap<Map<String, String>, List<LogEntry>>();
         for (LogEntry entry : entries) {
-            if (last.isEmpty() || !entry.hasLabelsOf(last.getLast()))
-                last = streams.computeIfAbsent(labelsOf(entry), _ -> new ArrayList<>());
-            last.add(entry);
+            List<LogEntry> same = byInstance.get(entry.stream());
+            if (same == null || (this == FLAT && !entry.hasLabelsOf(same.getLast()))) {
+                same = streams.computeIfAbsent(labelsOf(entry), _ -> new ArrayList<>());
+                byInstance.put(entry.stream(), same);
+            }
+            same.add(entry);
         }
         var data = new LinkedHashMap<String, Object>();
         data.put("resultType", "streams");
         if (this == CATEGORIZED) data.put("encodingFlags", List.of(FLAG));
-        data.put("result", streams.values().stream().map(this::stream).toList());
+        data.put(
+                "result",
+                streams.entrySet().stream()
+                        .map(each -> stream(each.getKey(), each.getValue()))
+                        .toList());
         return data;
     }
 
@@ -48,7 +57,9 @@ enum EntryEncoding {
     Map<String, Object> tailMessage(List<LogEntry> entries) {
         var message = new LinkedHashMap<String, Object>();
         if (this == CATEGORIZED) message.put("encodingFlags", List.of(FLAG));
-        message.put("streams", entries.stream().map(entry -> stream(List.of(entry))).toList());
+        message.put(
+                "streams",
+                entries.stream().map(entry -> stream(labelsOf(entry), List.of(entry))).toList());
         return message;
     }
 
@@ -56,10 +67,10 @@ enum EntryEncoding {
         return this == FLAT ? entry.labels() : entry.stream();
     }
 
-    private Map<String, Object> stream(List<LogEntry> entries) {
+    private Map<String, Object> stream(Map<String, String> labels, List<LogEntry> entries) {
         return LokiResponses.object(
                 "stream",
-                labelsOf(entries.getFirst()),
+                labels,
                 "values",
                 entries.stream()
                         .<JsonOut.Part>map(entry -> out -> out.value(value(entry)))

@@ -16,10 +16,14 @@ import io.lynse.query.logql.MetricResult;
 import io.lynse.query.logql.Series;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Runs LogQL through the {@link QueryGate}, and charges the results to the request's memory.
@@ -44,9 +48,10 @@ final class LokiQueries {
             LokiRequest request, String query, int limit, LogQl.Direction direction) {
         LokiRequest.Range range = request.range();
         var entries = new ArrayList<LogEntry>();
+        Set<Map<String, String>> charged = Collections.newSetFromMap(new IdentityHashMap<>());
         Consumer<LogEntry> sink =
                 entry -> {
-                    request.memory().countHeap(heapBytes(entry));
+                    request.memory().countHeap(heapBytes(entry, charged::add));
                     entries.add(entry);
                 };
         var sampler =
@@ -183,9 +188,21 @@ final class LokiQueries {
     }
 
     static long heapBytes(LogEntry entry) {
+        return heapBytes(entry, _ -> true);
+    }
+
+    /** Omits the maps that the entry shares with an earlier one. */
+    private static long heapBytes(LogEntry entry, Predicate<Map<String, String>> isNew) {
         long bytes = ENTRY_BYTES + 2L * entry.line().length();
-        for (var labels : List.of(entry.stream(), entry.metadata(), entry.parsed(), entry.fields()))
-            bytes += heapBytes(labels);
+        if (isNew.test(entry.stream())) bytes += heapBytes(entry.stream());
+        if (isNew.test(entry.metadata())) bytes += heapBytes(entry.metadata());
+        // Parsed labels can make the entry a stream of its own, which has a copy of all labels.
+        if (!entry.parsed().isEmpty())
+            bytes +=
+                    heapBytes(entry.parsed())
+                            + (long) LABEL_BYTES
+                                    * (entry.stream().size() + entry.metadata().size());
+        if (!entry.fields().isEmpty()) bytes += heapBytes(entry.fields());
         return bytes;
     }
 

@@ -1,5 +1,6 @@
 package io.lynse.loki;
 
+import io.lynse.backend.LogBackend;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.routetable.RouteSource;
@@ -31,8 +32,9 @@ public class LokiRoutes {
     static final String PREFIX = "/loki/api/v1/";
 
     @Bean
-    LokiQueries lokiQueries(LogQueries queries, QueryGate gate) {
-        return new LokiQueries(new LogQl(queries, TenantFilter::tenants), gate);
+    LokiQueries lokiQueries(LogQueries queries, LogBackend backend, QueryGate gate) {
+        return new LokiQueries(
+                new LogQl(queries, TenantFilter::tenants, backend::allowsLabelSets), gate);
     }
 
     @Bean

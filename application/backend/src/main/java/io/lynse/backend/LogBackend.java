@@ -42,6 +42,9 @@ public interface LogBackend {
     /** Returns the event times from which the routing rules for Loki entries apply. */
     LabelRouting labelRouting();
 
+    /** Returns whether log entries and query results may carry a label set once for many events. */
+    boolean allowsLabelSets();
+
     /** Returns the writer of deletions. */
     DeletionTarget deletionTarget();
 

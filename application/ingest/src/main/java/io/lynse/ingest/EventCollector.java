@@ -48,6 +48,7 @@ public abstract class EventCollector {
     private final GroupOffset shortSlices;
     private final GroupOffset longSlices;
     private final LabelRouting labelRouting;
+    private final boolean allowsLabelSets;
     private boolean hasLabelRouted;
     private boolean hasUsedLongSlices;
     private final IngestMeters meters;
@@ -84,6 +85,7 @@ public abstract class EventCollector {
         shortSlices = sliced ? new GroupOffset.TimeSlices(slicedFromNanos) : GroupOffset.NONE;
         longSlices = sliced ? new GroupOffset.LongSlices(slicedFromNanos) : GroupOffset.NONE;
         labelRouting = backend.labelRouting();
+        allowsLabelSets = backend.allowsLabelSets();
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
         int shardCount = backend.shards().size();
         if (shardCount == 0) {
@@ -126,6 +128,11 @@ public abstract class EventCollector {
     /** Starts an event with the given raw line. The caller sets its fields, and then adds it. */
     public LogEvent start(TextSlice raw) {
         return event.reset(raw.bytes(), raw.offset(), raw.length());
+    }
+
+    /** Calls {@link LogEvent#startLabelSet} on the current event, if the backend allows that. */
+    public void startLabelSet() {
+        if (allowsLabelSets) event.startLabelSet();
     }
 
     /**

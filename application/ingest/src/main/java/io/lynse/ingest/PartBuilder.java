@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * Collects the events of one request for one shard group, and splits them into parts. The split
- * depends only on the encoded sizes, which do not depend on the events' times. Not thread-safe.
+ * depends only on the expanded sizes, which depend neither on the events' times nor on label sets.
+ * Not thread-safe.
  */
 final class PartBuilder {
     /** A part ends when it exceeds this size, so request memory can place it outside the heap. */
@@ -120,7 +121,9 @@ final class PartBuilder {
         ByteBuffer block =
                 partMemory.allocate(
                         Math.toIntExact(
-                                open.values().stream().mapToLong(OpenBatch::encodedBytes).sum()));
+                                open.values().stream().mapToLong(OpenBatch::encodedBytes).sum()),
+                        // Label sets can shrink a full part to a size that must stay on the heap.
+                        encodedBytes > PART_BYTES ? PART_BYTES + 1 : 0);
         var streams = new ArrayList<IngestPart.StreamEvents>();
         open.forEach(
                 (stream, each) -> {
@@ -133,7 +136,13 @@ final class PartBuilder {
                         (i < each.ids.size() ? each.ids.get(i) : EventId.NONE)
                                 .write(ids, i * EventId.BYTES);
                     streams.add(
-                            new IngestPart.StreamEvents(stream, each.writer.count(), events, ids));
+                            new IngestPart.StreamEvents(
+                                    stream,
+                                    each.writer.count(),
+                                    events,
+                                    ids,
+                                    each.writer.expandedBytes(),
+                                    each.writer.hasLabelSets()));
                 });
         parts.add(streams);
         // The description of each stream stays on the heap until the request ends.

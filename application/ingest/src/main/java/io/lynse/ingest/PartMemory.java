@@ -24,14 +24,18 @@ final class PartMemory {
         this.memory = memory;
     }
 
-    /** Returns a little-endian buffer of exactly this size. */
-    ByteBuffer allocate(int bytes) {
+    /**
+     * Returns a little-endian buffer of exactly this size.
+     *
+     * @param blockBytesMin the least size of a new block, whose rest serves later parts
+     */
+    ByteBuffer allocate(int bytes, int blockBytesMin) {
         if (bytes > block.remaining()) {
             long shared =
                     allocatedBytes < SHARING_BYTES_MIN
                             ? 0
                             : Math.min(allocatedBytes / 2, BLOCK_BYTES_MAX);
-            block = memory.allocate(Math.max(bytes, shared));
+            block = memory.allocate(Math.max(Math.max(bytes, blockBytesMin), shared));
             allocatedBytes += block.capacity();
         }
         ByteBuffer part = block.slice(block.position(), bytes).order(ByteOrder.LITTLE_ENDIAN);

@@ -62,7 +62,7 @@ public final class RateAdmission {
                                             : null);
                     shares.put(events.stream(), share);
                 }
-                share.bytes += events.batch().remaining();
+                share.bytes += events.expandedBytes();
             }
         }
     }
@@ -153,7 +153,7 @@ public final class RateAdmission {
                 if (report.outcome(new IngestPart.BatchId(part.shard(), part.number(), i))
                         instanceof IngestReport.Stored(SkippedEvents skipped)) {
                     long added = events.count() - skipped.repeated().cardinality();
-                    share.chargedBytes -= events.batch().remaining() * added / events.count();
+                    share.chargedBytes -= events.expandedBytes() * added / events.count();
                 }
             }
         }

@@ -15,7 +15,7 @@ class PartMemoryTest {
         var memory = new PartMemory(RequestMemory.unbounded());
         var parts = new ArrayList<ByteBuffer>();
 
-        for (int i = 0; i < 40; i++) parts.add(memory.allocate(1 << 20).putInt(0, i));
+        for (int i = 0; i < 40; i++) parts.add(memory.allocate(1 << 20, 0).putInt(0, i));
 
         for (int i = 0; i < parts.size(); i++) assertThat(parts.get(i).getInt(0)).isEqualTo(i);
         assertThat(parts.stream().map(ByteBuffer::array).distinct().count()).isLessThan(20);

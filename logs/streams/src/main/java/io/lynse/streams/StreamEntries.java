@@ -60,6 +60,7 @@ public final class StreamEntries {
                         || type == EntryType.APPEND_EVENTS_WITH_IDS_VALUE
                         || type == EntryType.APPEND_DISTINCT_EVENTS_VALUE
                         || type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE
+                        || type == EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE
                         || type == EntryType.EXPIRE_BLOCKS_VALUE
                         || type == EntryType.DROP_STREAM_VALUE
                         || type == EntryType.APPLY_RETENTION_VALUE
@@ -87,7 +88,8 @@ public final class StreamEntries {
                 case EntryType.APPEND_EVENTS_VALUE,
                         EntryType.APPEND_EVENTS_WITH_IDS_VALUE,
                         EntryType.APPEND_DISTINCT_EVENTS_VALUE,
-                        EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE ->
+                        EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE,
+                        EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE ->
                         append(AppendEvents.parseFrom(in), type);
                 case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
                 case EntryType.DROP_STREAM_VALUE -> drop(DropStream.parseFrom(in));
@@ -109,7 +111,8 @@ public final class StreamEntries {
 
     private static DecodedEntry append(AppendEvents message, int type) {
         boolean withIds = type != EntryType.APPEND_EVENTS_VALUE;
-        boolean withLimit = type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE;
+        boolean withLabelSets = type == EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE;
+        boolean withLimit = withLabelSets || type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE;
         boolean contentIds =
                 withLimit
                         ? message.getContentIds()
@@ -123,6 +126,9 @@ public final class StreamEntries {
             String name = streamName(each.getStream());
             EventBatch batch = EventBatch.parse(each.getEvents().toByteArray());
             require(batch.count() > 0, "the batch of stream " + name + " has no events");
+            require(
+                    withLabelSets || !batch.hasLabelSets(),
+                    "the entry type does not allow label sets");
             ByteBuffer ids = ByteBuffer.wrap(each.getIds().toByteArray());
             require(
                     ids.capacity() == 0

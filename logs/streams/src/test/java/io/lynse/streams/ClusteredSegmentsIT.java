@@ -59,10 +59,11 @@ class ClusteredSegmentsIT {
                     new LogEvent()
                             .reset(line())
                             .setTime(second * SECOND)
-                            .set("app", FieldType.STRING, "app" + app())
-                            .set("k8s.pod", FieldType.STRING, "pod" + pod + "x")
-                            .set("host", FieldType.STRING, "node" + pod)
                             .set("digit", FieldType.LONG, Integer.toString(number % 10));
+            if (isPushed && pod % 2 == 0) event.startLabelSet();
+            event.set("app", FieldType.STRING, "app" + app())
+                    .set("k8s.pod", FieldType.STRING, "pod" + pod + "x")
+                    .set("host", FieldType.STRING, "node" + pod);
             return isPushed ? event.set("_labels", FieldType.STRING, "app,k8s.pod") : event;
         }
     }
@@ -227,6 +228,7 @@ class ClusteredSegmentsIT {
         events.addAll(batch);
         stream.node.submit(
                 TestStreams.entry(1, Long.MAX_VALUE)
+                        .setStreamsMax(10)
                         .addStreams(
                                 StreamBatch.newBuilder()
                                         .setStream("main")

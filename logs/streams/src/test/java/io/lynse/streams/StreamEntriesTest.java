@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 
 import io.lynse.error.LynseError;
+import io.lynse.events.model.EventBatchWriter;
+import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.streams.segment.SegmentDescription;
@@ -49,6 +51,29 @@ class StreamEntriesTest {
     void anInvalidAppendDecodesToAnError(AppendEvents.Builder entry) {
         assertThat(TestStreams.parse(entry.build()).decoded().entry().invalidReason())
                 .isInstanceOf(LynseError.InvalidArgument.class);
+    }
+
+    @Test
+    void onlyItsOwnEntryTypeMayHaveLabelSets() {
+        var writer =
+                new EventBatchWriter()
+                        .add(
+                                new LogEvent()
+                                        .reset("a")
+                                        .startLabelSet()
+                                        .set("app", FieldType.STRING, "web"));
+        AppendEvents.Builder entry =
+                TestStreams.entry(1, 1)
+                        .addStreams(
+                                BATCH.toBuilder().setEvents(ByteString.copyFrom(writer.toBytes())));
+
+        assertThat(TestStreams.parse(entry.build()).decoded().entry().invalidReason()).isNotNull();
+        assertThat(
+                        TestStreams.parse(entry.setStreamsMax(1).build())
+                                .decoded()
+                                .entry()
+                                .invalidReason())
+                .isNull();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
+import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.FieldType;
 import io.lynse.events.model.LogEvent;
@@ -148,9 +149,18 @@ final class TestStreams implements AutoCloseable {
                 .setBlockBytesMax(blockBytesMax);
     }
 
+    private static boolean hasLabelSets(AppendEvents append) {
+        return append.getStreamsList().stream()
+                .anyMatch(
+                        batch -> EventBatch.parse(batch.getEvents().toByteArray()).hasLabelSets());
+    }
+
     static ParsedEntry parse(MessageLite message) {
         EntryType type =
                 switch (message) {
+                    case AppendEvents append
+                            when append.getStreamsMax() > 0 && hasLabelSets(append) ->
+                            EntryType.APPEND_EVENTS_WITH_LABEL_SETS;
                     case AppendEvents append when append.getStreamsMax() > 0 ->
                             EntryType.APPEND_EVENTS_WITH_LIMIT;
                     case AppendEvents append ->

@@ -271,6 +271,12 @@ public final class ClusterLogBackend
     }
 
     @Override
+    public boolean allowsLabelSets() {
+        return gate.allowsImplicitEntries(
+                FormatLevel.LABEL_SETS, authority.image().groups().keySet());
+    }
+
+    @Override
     public boolean maySpread() {
         return allNodesRotate()
                 && hasRoomToSpread()

@@ -193,6 +193,11 @@ public final class StandaloneLogBackend
     }
 
     @Override
+    public boolean allowsLabelSets() {
+        return membership.finalizedLevel() >= FormatLevel.LABEL_SETS.number();
+    }
+
+    @Override
     public boolean maySpread() {
         return true;
     }

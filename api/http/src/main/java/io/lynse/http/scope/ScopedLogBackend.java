@@ -74,6 +74,11 @@ public final class ScopedLogBackend implements LogBackend {
     }
 
     @Override
+    public boolean allowsLabelSets() {
+        return all.allowsLabelSets();
+    }
+
+    @Override
     public boolean maySpread() {
         return all.maySpread();
     }
@@ -98,7 +103,7 @@ public final class ScopedLogBackend implements LogBackend {
         for (IngestPart part : ingest.parts()) {
             for (IngestPart.StreamEvents events : part.streams()) {
                 if (scope.allows(KeyScope.Kind.STREAM, events.stream()))
-                    bytes.merge(events.stream(), (long) events.batch().remaining(), Long::sum);
+                    bytes.merge(events.stream(), (long) events.expandedBytes(), Long::sum);
             }
         }
         return quotas.ingest(

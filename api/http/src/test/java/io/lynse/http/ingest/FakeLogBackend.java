@@ -17,6 +17,11 @@ public interface FakeLogBackend extends LogBackend {
     }
 
     @Override
+    default boolean allowsLabelSets() {
+        return true;
+    }
+
+    @Override
     default boolean maySpread() {
         return true;
     }

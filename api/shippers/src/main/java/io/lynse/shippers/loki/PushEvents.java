@@ -159,8 +159,9 @@ final class PushEvents {
         if (time == 0) time = request.parser().parse(event);
         else request.parser().parseFields(event);
         truncate(event, FieldExtractor.FIELDS_MAX - labelFields.size() - metadataFields.size());
-        setAll(event, labelFields);
         setAll(event, metadataFields);
+        request.startLabelSet();
+        setAll(event, labelFields);
         if (fallbackHost != null && event.find(LogEvent.HOST) == null)
             set(event, LogEvent.HOST, fallbackHost);
         EventOrigin entryOrigin = withBuiltIns(origin, metadata);

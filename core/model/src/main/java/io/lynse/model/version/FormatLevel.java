@@ -48,10 +48,11 @@ public enum FormatLevel {
     BLOCK_SUMMARIES(16, "0.7.0", "summaries of log blocks"),
     TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams"),
     LONG_SLICES(18, "0.7.0", "long time slices for the Loki entries of a host"),
-    READ_LEASES(19, "0.8.0", "read leases");
+    READ_LEASES(19, "0.8.0", "read leases"),
+    LABEL_SETS(20, "0.8.0", "shared label sets in log entries and query results");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = READ_LEASES;
+    public static final FormatLevel CURRENT = LABEL_SETS;
 
     private final int number;
     private final String release;

@@ -12,7 +12,8 @@ import java.util.Objects;
  * format must stay readable. Numbers are unsigned LEB128 varints unless stated otherwise.
  *
  * <pre>
- * batch  = nameCount { length name } eventCount { event }
+ * batch  = nameCount { length name } [ 0 setCount { set } ] eventCount { event }
+ * set    = eventCount fieldCount { field }
  * event  = time (8 bytes, little-endian nanoseconds)  rawLength raw  fieldCount { field }
  * field  = tag length ( offset | text )
  * tag    = nameIndex * 8 + inRaw * 4 + code of the FieldType
@@ -20,12 +21,17 @@ import java.util.Objects;
  *
  * If {@code inRaw} is 1, the text is the slice of the raw line at {@code offset}. Otherwise the
  * text follows.
+ *
+ * <p>The label sets divide the events into consecutive ranges. Each event has the fields of its set
+ * after its own. No field of a set has {@code inRaw}. Only one entry type allows label sets.
  */
 public final class EventBatch {
     static final int IN_RAW = 4;
     static final int TAG_BITS = 3;
 
     private static final int EVENT_BYTES_MIN = Long.BYTES + 2;
+
+    private static final int[] NO_SETS = {};
 
     private final byte[] bytes;
     private final String[] names;
@@ -34,6 +40,12 @@ public final class EventBatch {
     /** The start of each event, followed by the length of the batch. */
     private final int[] eventOffsets;
 
+    /** The position of each label set's field count, and the index after its last event. */
+    private int[] setOffsets = NO_SETS;
+
+    private int[] setEnds = NO_SETS;
+
+    private long sharedBytes;
     private long rawBytes;
     private long minTimeNanos = Long.MAX_VALUE;
     private long maxTimeNanos = Long.MIN_VALUE;
@@ -57,12 +69,43 @@ public final class EventBatch {
             int length = in.length();
             names[i] = new String(bytes, in.skip(length), length, StandardCharsets.UTF_8);
         }
-        count = in.length();
+        int events = in.length();
+        if (events == 0 && in.position < bytes.length) {
+            int covered = verifySets(in);
+            events = in.length();
+            if (events != covered) throw malformed("the label sets do not match the events");
+        }
+        count = events;
         Objects.checkIndex(count, bytes.length / EVENT_BYTES_MIN + 1);
         eventOffsets = new int[count + 1];
         eventOffsets[0] = in.position;
         for (int event = 0; event < count; event++) eventOffsets[event + 1] = in.verifyEvent();
         if (in.position != bytes.length) throw malformed("bytes follow the last event");
+    }
+
+    /** Returns the number of events that the sets cover. */
+    private int verifySets(Reader in) {
+        int sets = in.length();
+        if (sets == 0 || sets > bytes.length / EVENT_BYTES_MIN)
+            throw malformed("the number of label sets is out of range");
+        setOffsets = new int[sets];
+        setEnds = new int[sets];
+        int covered = 0;
+        for (int set = 0; set < sets; set++) {
+            int events = in.length();
+            if (events == 0) throw malformed("a label set has no events");
+            covered += Objects.checkIndex(events, bytes.length - covered);
+            setEnds[set] = covered;
+            setOffsets[set] = in.position;
+            for (int fields = in.length(); fields > 0; fields--) {
+                int tag = in.varint();
+                Objects.checkIndex(tag >>> TAG_BITS, names.length);
+                if ((tag & IN_RAW) != 0) throw malformed("a label set refers to a line");
+                in.skip(in.varint());
+            }
+            sharedBytes += (long) (events - 1) * (in.position - setOffsets[set]);
+        }
+        return covered;
     }
 
     /**
@@ -93,7 +136,38 @@ public final class EventBatch {
 
     /** Returns the heap that the offsets of the events and {@link #valueHashes} can take. */
     public long indexBytes() {
-        return 2L * Integer.BYTES * count;
+        return 2L * Integer.BYTES * (count + setEnds.length);
+    }
+
+    /** Returns the approximate size that the batch would have without label sets. */
+    public long expandedBytes() {
+        return bytes.length + sharedBytes;
+    }
+
+    public boolean hasLabelSets() {
+        return setEnds.length > 0;
+    }
+
+    /** Returns the index after the last event that shares a label set with this one. */
+    public int labelSetEnd(int event) {
+        return hasLabelSets() ? setEnds[setOf(event)] : count;
+    }
+
+    private int setOf(int event) {
+        int found = Arrays.binarySearch(setEnds, event);
+        return found >= 0 ? found + 1 : -found - 1;
+    }
+
+    /** Returns a reader at the field count of an event's label set. The batch must have sets. */
+    Reader labelSetReader(int event) {
+        return new Reader(setOffsets[setOf(event)]);
+    }
+
+    /** Fills {@code into} with an empty line, and the fields of an event's label set. */
+    public LogEvent readLabelSet(int event, LogEvent into) {
+        into.reset(bytes, 0, 0);
+        if (hasLabelSets()) labelSetReader(event).addFields(into, 0, 0);
+        return into;
     }
 
     /** Returns the number of distinct field names, which the batch keeps as strings. */
@@ -166,12 +240,17 @@ public final class EventBatch {
 
     /** Passes each raw line to the consumer, and each value that is not a slice of its line. */
     public void forEachText(TextConsumer consumer) {
+        for (int offset : setOffsets) forEachValue(new Reader(offset), consumer);
         for (int event = 0; event < count; event++) forEachText(event, consumer);
     }
 
     private void forEachText(int event, TextConsumer consumer) {
         var in = new Reader(eventOffsets[event] + Long.BYTES);
         consumer.accept(bytes, in.skip(in.varint()), in.position);
+        forEachValue(in, consumer);
+    }
+
+    private void forEachValue(Reader in, TextConsumer consumer) {
         for (int fields = in.varint(); fields > 0; fields--) {
             int tag = in.varint();
             int length = in.varint();
@@ -193,14 +272,21 @@ public final class EventBatch {
     public void findValue(int event, int nameIndex, StoredValueConsumer consumer) {
         var in = new Reader(eventOffsets[event] + Long.BYTES);
         int rawOffset = in.skip(in.varint());
+        if (!findValue(in, rawOffset, event, nameIndex, consumer) && hasLabelSets())
+            findValue(labelSetReader(event), 0, event, nameIndex, consumer);
+    }
+
+    private static boolean findValue(
+            Reader in, int rawOffset, int event, int nameIndex, StoredValueConsumer consumer) {
         for (int fields = in.varint(); fields > 0; fields--) {
             int tag = in.varint();
             int length = in.varint();
             int offset = (tag & IN_RAW) == 0 ? in.skip(length) : rawOffset + in.varint();
             if (tag >>> TAG_BITS != nameIndex) continue;
             consumer.accept(event, FieldType.of(tag & (IN_RAW - 1)), offset, length);
-            return;
+            return true;
         }
+        return false;
     }
 
     /**
@@ -254,7 +340,12 @@ public final class EventBatch {
             long time = time();
             int rawLength = length();
             int rawOffset = skip(rawLength);
-            event.reset(bytes, rawOffset, rawLength).setTime(time);
+            addFields(event.reset(bytes, rawOffset, rawLength).setTime(time), rawOffset, rawLength);
+            if (hasLabelSets()) labelSetReader(read - 1).addFields(event, 0, 0);
+            return true;
+        }
+
+        private void addFields(LogEvent event, int rawOffset, int rawLength) {
             for (int fields = length(); fields > 0; fields--) {
                 int tag = varint();
                 int length = varint();
@@ -270,7 +361,6 @@ public final class EventBatch {
                         offset,
                         length);
             }
-            return true;
         }
 
         /** Checks the next event, adds it to the batch's totals, and returns its end. */

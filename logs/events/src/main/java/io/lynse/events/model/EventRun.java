@@ -2,8 +2,8 @@ package io.lynse.events.model;
 
 /**
  * Locates the text of consecutive events of a batch that have the same field names and types as the
- * event before them. A caller can then process one field of many events at a time, without a {@link
- * LogEvent}. An instance is reused from run to run. Not thread-safe.
+ * event before them, and share its label set. A caller can then process one field of many events at
+ * a time, without a {@link LogEvent}. An instance is reused from run to run. Not thread-safe.
  */
 public final class EventRun {
     /** The text of this many typical events stays in the CPU's cache from field to field. */
@@ -18,6 +18,16 @@ public final class EventRun {
     private int[] slices = {};
 
     private int fieldCount;
+    private int ownFieldCount;
+
+    /**
+     * The index after the last event with the run's label set, and that set's part of {@link
+     * #bytesOutsideRaw}.
+     */
+    private int labelSetEnd;
+
+    private int labelSetBytes;
+
     private int rawOffset;
     private int rawLength;
     private int bytesOutsideRaw;
@@ -26,17 +36,27 @@ public final class EventRun {
     public boolean startAfter(EventBatch batch, int event) {
         bytes = batch.bytes();
         EventBatch.Reader in = batch.reader(event);
-        fieldCount = readRawLine(in);
+        ownFieldCount = readRawLine(in);
+        EventBatch.Reader set = batch.hasLabelSets() ? batch.labelSetReader(event) : null;
+        fieldCount = ownFieldCount + (set == null ? 0 : set.varint());
         if (fieldCount > FIELDS_MAX) return false;
         if (tags.length < fieldCount) {
             tags = new int[fieldCount];
             slices = new int[2 * EVENTS_MAX * fieldCount];
         }
-        for (int field = 0; field < fieldCount; field++) {
+        for (int field = 0; field < ownFieldCount; field++) {
             tags[field] = in.varint();
             int length = in.varint();
             if (isInRaw(field)) in.varint();
             else in.skip(length);
+        }
+        labelSetEnd = batch.labelSetEnd(event);
+        labelSetBytes = 0;
+        for (int field = ownFieldCount; set != null && field < fieldCount; field++) {
+            tags[field] = set.varint();
+            int length = set.varint();
+            set.skip(length);
+            labelSetBytes += length + 1;
         }
         return true;
     }
@@ -47,10 +67,11 @@ public final class EventRun {
      * @param row the index under which the run keeps the values, below {@link #EVENTS_MAX}
      */
     public boolean read(EventBatch batch, int event, int row) {
+        if (event >= labelSetEnd) return false;
         EventBatch.Reader in = batch.reader(event);
-        if (readRawLine(in) != fieldCount) return false;
-        bytesOutsideRaw = 0;
-        for (int field = 0; field < fieldCount; field++) {
+        if (readRawLine(in) != ownFieldCount) return false;
+        bytesOutsideRaw = labelSetBytes;
+        for (int field = 0; field < ownFieldCount; field++) {
             int tag = in.varint();
             if (tag != tags[field]) return false;
             int length = in.varint();
@@ -89,6 +110,14 @@ public final class EventRun {
 
     public FieldType type(int field) {
         return FieldType.of(tags[field] & (EventBatch.IN_RAW - 1));
+    }
+
+    /**
+     * Returns whether a field belongs to the label set. It then has the value of the event before
+     * the run, and no {@link #offset} and {@link #length}.
+     */
+    public boolean isInLabelSet(int field) {
+        return field >= ownFieldCount;
     }
 
     /** Returns whether the values of a field are slices of their raw lines. */

@@ -136,12 +136,13 @@ public final class IngestEntries {
         }
     }
 
-    private boolean carriesLimit() {
-        return !limit.equals(StreamLimit.ORIGINAL);
+    private boolean carriesLimit(IngestPart part) {
+        return part.hasLabelSets() || !limit.equals(StreamLimit.ORIGINAL);
     }
 
     private EntryType entryType(IngestPart part, boolean withIds) {
-        if (carriesLimit()) return EntryType.APPEND_EVENTS_WITH_LIMIT;
+        if (part.hasLabelSets()) return EntryType.APPEND_EVENTS_WITH_LABEL_SETS;
+        if (carriesLimit(part)) return EntryType.APPEND_EVENTS_WITH_LIMIT;
         return withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS;
     }
 
@@ -154,7 +155,7 @@ public final class IngestEntries {
                         .setRequestDigest(digest)
                         .setArrivalMillis(ingest.arrivalMillis())
                         .setBlockBytesMax(blockBytesMax);
-        if (carriesLimit()) {
+        if (carriesLimit(part)) {
             entry.setStreamsMax(limit.streamsMax())
                     .setContentIds(withIds && part.idKind() == IdKind.CONTENT);
         }

@@ -18,8 +18,21 @@ public record IngestPart(int shard, int number, List<StreamEvents> streams, IdKi
      * @param batch the remaining bytes are an {@link EventBatch} of {@code count} events; they may
      *     be in request memory
      * @param ids one {@link EventId} for each event, or empty if no event has an id
+     * @param expandedBytes the size that the batch would have without label sets. Rates and limits
+     *     count this size.
      */
-    public record StreamEvents(String stream, int count, ByteBuffer batch, ByteBuffer ids) {}
+    public record StreamEvents(
+            String stream,
+            int count,
+            ByteBuffer batch,
+            ByteBuffer ids,
+            int expandedBytes,
+            boolean hasLabelSets) {
+        /** Describes a batch without label sets. */
+        public StreamEvents(String stream, int count, ByteBuffer batch, ByteBuffer ids) {
+            this(stream, count, batch, ids, batch.remaining(), false);
+        }
+    }
 
     /** Identifies the events of one stream in one part, by their index in {@link #streams}. */
     public record BatchId(int shard, int part, int index) {}
@@ -30,6 +43,10 @@ public record IngestPart(int shard, int number, List<StreamEvents> streams, IdKi
 
     public int events() {
         return streams.stream().mapToInt(StreamEvents::count).sum();
+    }
+
+    boolean hasLabelSets() {
+        return streams.stream().anyMatch(StreamEvents::hasLabelSets);
     }
 
     public boolean hasIds() {

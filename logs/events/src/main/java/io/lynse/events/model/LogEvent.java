@@ -77,6 +77,7 @@ public final class LogEvent {
     /** Is the same for the next six bits of each hash. */
     private long secondNameFilter;
 
+    private int labelSetStart = Integer.MAX_VALUE;
     private long timeNanos;
     private byte[] raw = NO_BYTES;
     private int rawOffset;
@@ -86,6 +87,7 @@ public final class LogEvent {
     public LogEvent reset(byte[] bytes, int offset, int length) {
         setRaw(bytes, offset, length);
         timeNanos = 0;
+        labelSetStart = Integer.MAX_VALUE;
         // Otherwise each unused field could keep the text of another event on the heap.
         for (int i = fieldCount; i < usedFields; i++) fields[i].bytes = NO_BYTES;
         usedFields = fieldCount;
@@ -130,6 +132,20 @@ public final class LogEvent {
     /** Adds a field without a search. The event must have no field with this name. */
     public void add(String name, FieldType type, byte[] bytes, int offset, int length) {
         assign(newField(name), type, bytes, offset, length);
+    }
+
+    /**
+     * Marks the fields that are added from now on as a label set, which the next event probably
+     * repeats. This changes only the size of an {@link EventBatch}.
+     */
+    public LogEvent startLabelSet() {
+        labelSetStart = fieldCount;
+        return this;
+    }
+
+    /** Returns the index of the first field of the label set, or the number of fields. */
+    int labelSetStart() {
+        return Math.min(labelSetStart, fieldCount);
     }
 
     /** Removes the matching fields. The others keep their order. */

@@ -50,7 +50,7 @@ public final class Rotation {
         for (IngestPart part : parts) {
             for (IngestPart.StreamEvents stream : part.streams()) {
                 events[part.shard()] += stream.count();
-                bytes[part.shard()] += stream.batch().remaining();
+                bytes[part.shard()] += stream.expandedBytes();
             }
         }
         return isSkewed(events, EVENTS_MIN) || isSkewed(bytes, BYTES_MIN);

@@ -26,6 +26,8 @@ public final class ValueInput {
     /** The rows of a message share the strings of their field names. */
     private final Map<String, String> names = new HashMap<>();
 
+    private final List<String> sharedStrings = new ArrayList<>();
+
     public ValueInput(byte[] bytes) {
         this.bytes = bytes;
     }
@@ -108,8 +110,16 @@ public final class ValueInput {
             case ValueOutput.BOOLEAN -> Boolean.valueOf(readBoolean());
             case ValueOutput.TIME -> Instant.ofEpochSecond(readLong(), readInt());
             case ValueOutput.LIST -> readValues();
+            case ValueOutput.SHARED_STRING -> readSharedString();
             default -> throw malformed();
         };
+    }
+
+    private String readSharedString() {
+        int index = readInt();
+        if (index < 0 || index > sharedStrings.size()) throw malformed();
+        if (index == sharedStrings.size()) sharedStrings.add(readString());
+        return sharedStrings.get(index);
     }
 
     public Object readValue() {

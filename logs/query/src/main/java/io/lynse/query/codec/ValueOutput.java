@@ -23,8 +23,9 @@ import java.util.Map;
  *
  * <p>An integer is a zigzag varint. A double is 8 bytes, big-endian. A byte array is its length and
  * its bytes, and a string is a byte array of UTF-8. A value is one of the tag bytes below and then
- * its content: a time has seconds and nanoseconds, and a list has its size and its values. A row is
- * its size, and then a string and a value for each field.
+ * its content: a time has seconds and nanoseconds, and a list has its size and its values. A shared
+ * string has its index among the shared strings of the message, and the string follows its first
+ * use. A row is its size, and then a string and a value for each field.
  */
 public final class ValueOutput {
     /** The size limit of a message. It is below the limit of the transport. */
@@ -37,6 +38,7 @@ public final class ValueOutput {
     static final byte BOOLEAN = 4;
     static final byte TIME = 5;
     static final byte LIST = 6;
+    static final byte SHARED_STRING = 7;
 
     static final VarHandle DOUBLES =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.BIG_ENDIAN);
@@ -137,6 +139,17 @@ public final class ValueOutput {
         writeLong(values.size());
         for (Object value : values) writeValue(value);
         return this;
+    }
+
+    /**
+     * Writes a value that {@link ValueInput} returns as a string.
+     *
+     * @param indexes the shared strings of this message so far, to which a new one is added
+     */
+    public ValueOutput writeSharedString(String value, Map<String, Integer> indexes) {
+        Integer known = indexes.putIfAbsent(value, indexes.size());
+        writeByte(SHARED_STRING);
+        return known != null ? writeLong(known) : writeLong(indexes.size() - 1L).writeString(value);
     }
 
     public ValueOutput writeRow(Map<String, Object> row) {

@@ -29,7 +29,7 @@ final class PageRows {
     private final List<PageCandidates.Candidate> selected;
     private final int bytesMax;
     private final QueryBudget budget;
-    private final Map<Integer, byte[]> encoded = new HashMap<>();
+    private final Map<Integer, ResultPage.EncodedRow> encoded = new HashMap<>();
 
     /** For each chunk that is not read yet, the indexes of its selected rows. */
     private final List<List<Integer>> unread = new ArrayList<>();
@@ -69,7 +69,7 @@ final class PageRows {
     /**
      * Returns the first selected rows that fit into the page, and at least one if any is selected.
      */
-    List<byte[]> read(ScanThreads threads) {
+    List<ResultPage.EncodedRow> read(ScanThreads threads) {
         if (selected.isEmpty()) return List.of();
         var tasks = new ArrayList<ScanTask<PageRows>>();
         for (List<Integer> indexes : unread) {
@@ -100,7 +100,10 @@ final class PageRows {
             PageCandidates.Candidate candidate = selected.get(index);
             selection.transform(row.reset(source.stream(), reader, candidate.row()));
             if (projection != null) row.retain(projection);
-            add(index, ResultPage.encodeRow(candidate.position(), row.toMap(), buffer));
+            add(
+                    index,
+                    ResultPage.encodeRow(
+                            candidate.position(), row.toMap(), selection.sharedField(), buffer));
         }
     }
 
@@ -108,13 +111,13 @@ final class PageRows {
         return index < rowCount;
     }
 
-    private synchronized void add(int index, byte[] row) {
+    private synchronized void add(int index, ResultPage.EncodedRow row) {
         if (index >= rowCount) return;
         encoded.put(index, row);
-        bytes += row.length;
+        bytes += row.size();
         while (bytes > bytesMax && rowCount > 1) {
-            byte[] dropped = encoded.remove(--rowCount);
-            if (dropped != null) bytes -= dropped.length;
+            ResultPage.EncodedRow dropped = encoded.remove(--rowCount);
+            if (dropped != null) bytes -= dropped.size();
         }
         if (bytes <= reservedBytes) return;
         // The response is a second copy of the rows.

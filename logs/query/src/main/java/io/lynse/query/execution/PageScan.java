@@ -86,7 +86,7 @@ final class PageScan implements ScanVisitor<PageScan> {
     byte[] run(EventView view, StreamFilter streams, ScanThreads threads) {
         new ChunkScan<>(view, streams, range, selection, this).run(threads, budget);
         PageRows page = threads.call(budget, this::startPage);
-        List<byte[]> rows = page.read(threads);
+        List<ResultPage.EncodedRow> rows = page.read(threads);
         boolean hasMore =
                 page.selectedCount() == size.rowsMax() || rows.size() < page.selectedCount();
         return ResultPage.encode(

@@ -5,6 +5,9 @@ import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.RowPosition;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -42,16 +45,45 @@ final class ResultPage {
         remainingRows = in.readCount();
     }
 
-    static byte[] encodeRow(RowPosition position, Map<String, Object> fields, ValueOutput buffer) {
-        position.write(buffer);
-        return buffer.writeRow(fields).take();
+    /**
+     * An encoded row. If it has a shared text, that is the value of its last field, and follows the
+     * bytes.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record EncodedRow(byte[] bytes, @Nullable String sharedText) {
+        /** Counts the shared text too, because each row can have another one. */
+        long size() {
+            return bytes.length + (sharedText == null ? 0L : sharedText.length());
+        }
     }
 
-    static byte[] encode(Header header, List<byte[]> rows) {
+    /**
+     * @param fields can be modified
+     * @param sharedField see {@link io.lynse.query.transform.RowTransform#sharedField}
+     */
+    static EncodedRow encodeRow(
+            RowPosition position,
+            Map<String, Object> fields,
+            @Nullable String sharedField,
+            ValueOutput buffer) {
+        position.write(buffer);
+        if (sharedField == null || !(fields.get(sharedField) instanceof String text))
+            return new EncodedRow(buffer.writeRow(fields).take(), null);
+        buffer.writeLong(fields.size());
+        fields.remove(sharedField);
+        fields.forEach((name, value) -> buffer.writeString(name).writeValue(value));
+        return new EncodedRow(buffer.writeString(sharedField).take(), text);
+    }
+
+    static byte[] encode(Header header, List<EncodedRow> rows) {
         ValueOutput out = ShardResponse.success();
         out.writeLong(header.lastSequence).writeLong(header.scanned).writeLong(header.matches);
         out.writeBoolean(header.hasMore).writeLong(rows.size());
-        rows.forEach(out::append);
+        var sharedTexts = new HashMap<String, Integer>();
+        for (EncodedRow row : rows) {
+            out.append(row.bytes);
+            if (row.sharedText != null) out.writeSharedString(row.sharedText, sharedTexts);
+        }
         return out.take();
     }
 

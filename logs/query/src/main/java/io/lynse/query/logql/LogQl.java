@@ -40,6 +40,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -86,6 +87,7 @@ public final class LogQl {
 
     private final LogQueries queries;
     private final Supplier<List<String>> tenants;
+    private final BooleanSupplier sharesLabels;
     private final boolean truncatesSeries;
 
     public LogQl(LogQueries queries) {
@@ -97,10 +99,22 @@ public final class LogQl {
      * @param tenants returns the tenants of the query that the calling thread starts, if it has any
      */
     public LogQl(LogQueries queries, Supplier<List<String>> tenants) {
-        this(queries, tenants, false);
+        this(queries, tenants, () -> true);
     }
 
-    private LogQl(LogQueries queries, Supplier<List<String>> tenants, boolean truncatesSeries) {
+    /**
+     * @param sharesLabels returns whether every shard can send each label set of a page once
+     */
+    public LogQl(LogQueries queries, Supplier<List<String>> tenants, BooleanSupplier sharesLabels) {
+        this(queries, tenants, sharesLabels, false);
+    }
+
+    private LogQl(
+            LogQueries queries,
+            Supplier<List<String>> tenants,
+            BooleanSupplier sharesLabels,
+            boolean truncatesSeries) {
+        this.sharesLabels = sharesLabels;
         this.queries = queries;
         this.tenants = tenants;
         this.truncatesSeries = truncatesSeries;
@@ -111,7 +125,7 @@ public final class LogQl {
      * instead of failing. Those series have all their points.
      */
     public LogQl truncatingSeries() {
-        return new LogQl(queries, tenants, true);
+        return new LogQl(queries, tenants, sharesLabels, true);
     }
 
     /** Validates a query, and returns the type of its result. */
@@ -144,13 +158,14 @@ public final class LogQl {
             Direction direction,
             Consumer<LogEntry> sink,
             Deadline deadline) {
+        var reader = new EntryReader();
         QueryBuilder entries = entriesOf(query);
         if (direction == Direction.BACKWARD) entries = entries.pipe("reverse");
         return run(
                 entries.pipe("head ?", number(limit)),
                 fromNanos,
                 toNanos,
-                row -> sink.accept(LogEntry.of(row)),
+                row -> sink.accept(reader.read(row)),
                 deadline);
     }
 
@@ -362,7 +377,8 @@ public final class LogQl {
     }
 
     private QueryBuilder entriesOf(String query) {
-        return QueryBuilder.command("logql entries ?", embedded(query));
+        QueryBuilder entries = QueryBuilder.command("logql entries ?", embedded(query));
+        return sharesLabels.getAsBoolean() ? entries.clause("shared") : entries;
     }
 
     private QueryOutcome run(

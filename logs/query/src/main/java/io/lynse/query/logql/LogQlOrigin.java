@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  * LogQL reaches the shards. It is part of the protocol, and not a command of the query language.
  *
  * <pre>
- * | logql entries "QUERY"
+ * | logql entries "QUERY" [shared]
  * | logql fields "QUERY" "LABEL"...
  * | logql metric "QUERY" START END STEP
  * | logql labels "QUERY" [bytes]
@@ -84,7 +84,9 @@ public record LogQlOrigin(
         return new LogQlOrigin(
                 List.of(selection.source()),
                 selection.stages(
-                        givesEntries ? new EntryOutput() : new FieldOutput(labels, selection)),
+                        givesEntries
+                                ? new EntryOutput(text.keyword("shared"))
+                                : new FieldOutput(labels, selection)),
                 List.of());
     }
 

@@ -221,10 +221,27 @@ final class BatchChunkReader implements ChunkReader {
                     || attributeContains(batch, at, text)) rows.set(firstRows[index] + at);
             start = batch.offsetOf(at + 1);
         }
+        if (batch.hasLabelSets()) setContainingInLabels(text, index, fromRow, toRow, rows);
+    }
+
+    private void setContainingInLabels(
+            byte[] text, int index, int fromRow, int toRow, BitSet rows) {
+        EventBatch batch = batch(index);
+        int end = toRow - firstRows[index];
+        for (int from = fromRow - firstRows[index], to; from < end; from = to) {
+            to = Math.min(end, batch.labelSetEnd(from));
+            batch.readLabelSet(from, event);
+            if (hasAttribute(text)) rows.set(firstRows[index] + from, firstRows[index] + to);
+        }
     }
 
     private boolean attributeContains(EventBatch batch, int at, byte[] text) {
         batch.reader(at).next(event);
+        return hasAttribute(text);
+    }
+
+    /** Searches the attributes of {@link #event}. */
+    private boolean hasAttribute(byte[] text) {
         for (int i = 0; i < event.fieldCount(); i++) {
             LogEvent.Field field = event.field(i);
             int end = field.offset() + field.length();

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 class TailPageStartTest {
     private static TailPageStart page(boolean hasMore, long... seconds) {
         var position = new RowPosition(List.of(), 1, 1);
-        List<byte[]> rows =
+        List<ResultPage.EncodedRow> rows =
                 Arrays.stream(seconds)
                         .mapToObj(
                                 each ->
                                         Map.<String, Object>of(
                                                 "_time", Instant.ofEpochSecond(each)))
-                        .map(row -> ResultPage.encodeRow(position, row, new ValueOutput()))
+                        .map(row -> ResultPage.encodeRow(position, row, null, new ValueOutput()))
                         .toList();
         return TailPageStart.of(ResultPage.encode(new ResultPage.Header(1, 0, 0, hasMore), rows));
     }

@@ -88,8 +88,13 @@ final class ColumnEncoder {
         }
         int tag = run.type(field).code();
         byte[] bytes = run.bytes();
-        for (int i = 0; i < events; i++)
-            ids[count + i] = dictionary.add(bytes, run.offset(i, field), run.length(i, field), tag);
+        if (run.isInLabelSet(field)) {
+            Arrays.fill(ids, count, count + events, ids[count - 1]);
+        } else {
+            for (int i = 0; i < events; i++)
+                ids[count + i] =
+                        dictionary.add(bytes, run.offset(i, field), run.length(i, field), tag);
+        }
         rowsOfType[tag] += events;
         lastRow += events;
         count += events;

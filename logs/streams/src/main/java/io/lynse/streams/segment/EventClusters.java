@@ -41,6 +41,8 @@ final class EventClusters {
             return Math.max(
                     (double) (to - from) / ChunkEncoder.EVENTS_MAX,
                     (double) (batch.offsetOf(to) - batch.offsetOf(from))
+                            * batch.expandedBytes()
+                            / batch.encodedBytes()
                             / ChunkEncoder.INPUT_BYTES_MAX);
         }
     }
@@ -60,13 +62,19 @@ final class EventClusters {
     void add(EventBatch batch, IntToLongFunction sequences) {
         if (batch.count() == 0) return;
         LabelSet origin = batch.indexOfName(PushedLabels.LABELS) < 0 ? commonOrigin(batch) : null;
-        EventBatch.Reader reader = batch.reader();
+        LabelSet shared = LabelSet.NONE;
+        int sharedEnd = 0;
         var key = new Key(0, LabelSet.NONE);
         int from = 0;
         long first = 0;
         for (int at = 0; at < batch.count(); at++) {
-            if (origin == null) reader.next(event);
-            LabelSet labels = origin == null ? sets.ofPushed(event) : origin;
+            if (origin == null && at == sharedEnd) {
+                shared = sets.ofPushed(batch.readLabelSet(at, event));
+                sharedEnd = batch.labelSetEnd(at);
+            }
+            // A label that has replaced a field of the line is not in the batch's set.
+            LabelSet labels =
+                    origin != null ? origin : shared.isPushed() ? shared : labelsOf(batch, at);
             long hour = Math.floorDiv(batch.timeNanos(at), HOUR_NANOS);
             long sequence = sequences.applyAsLong(at);
             if (at > 0
@@ -80,6 +88,11 @@ final class EventClusters {
         }
         add(key, new Run(batch, from, batch.count(), first, key.labels));
         events += batch.count();
+    }
+
+    private LabelSet labelsOf(EventBatch batch, int index) {
+        batch.reader(index).next(event);
+        return sets.ofPushed(event);
     }
 
     private void add(Key key, Run run) {

@@ -53,8 +53,8 @@ final class TemplateMatcher {
         int hole = 0;
         int position = run.rawOffset();
         for (int i = 0; i < fieldColumns.length; i++) {
-            int length = run.length(row, i);
-            if (length == 0 || !run.isInRaw(i)) continue;
+            int length = run.isInRaw(i) ? run.length(row, i) : 0;
+            if (length == 0) continue;
             int offset = run.offset(row, i);
             if (hole == holeColumns.length
                     || holeColumns[hole] != fieldColumns[i]

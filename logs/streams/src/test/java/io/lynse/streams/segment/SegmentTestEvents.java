@@ -88,6 +88,7 @@ final class SegmentTestEvents {
         }
         for (Slice slice : slices)
             event.set(slice.name, slice.type, raw, slice.offset, slice.length);
+        if (columns.size() % 2 == 0) event.startLabelSet();
         if (random.nextBoolean()) event.set("host", FieldType.STRING, "Host-" + random.nextInt(3));
         if (irregular && random.nextInt(3) == 0) {
             Value attribute = value(random.nextInt(KINDS));

@@ -86,6 +86,7 @@ public final class EntryDecoder {
                 || known == EntryType.APPEND_EVENTS_WITH_IDS
                 || known == EntryType.APPEND_DISTINCT_EVENTS
                 || known == EntryType.APPEND_EVENTS_WITH_LIMIT
+                || known == EntryType.APPEND_EVENTS_WITH_LABEL_SETS
                 || known == EntryType.EXPIRE_BLOCKS
                 || known == EntryType.DROP_STREAM
                 || known == EntryType.APPLY_RETENTION
@@ -230,6 +231,7 @@ public final class EntryDecoder {
                     APPEND_EVENTS_WITH_IDS,
                     APPEND_DISTINCT_EVENTS,
                     APPEND_EVENTS_WITH_LIMIT,
+                    APPEND_EVENTS_WITH_LABEL_SETS,
                     EXPIRE_BLOCKS,
                     DROP_STREAM,
                     APPLY_RETENTION,

@@ -278,15 +278,30 @@ public final class LabeledLine {
         var key = new ArrayList<@Nullable Object>(readsAll ? 16 : names.size());
         for (String name : names) key.add(find(name));
         if (readsAll) {
-            key.add(scheme());
             key.add(parsed);
-            for (LabelScheme.NamedLabel each : scheme().allLabels())
-                key.add(showsStored(each.name()) ? each.label().read(row.position()) : null);
-            QueryWork.count(16L * key.size());
-            if (showsTenant) key.add(find(StoredLabel.TENANT));
+            addStoredLabels(key);
         }
         long keyBytes = 2 * computedChars + LABEL_BYTES * (1L + parsed.size()) + 8L * key.size();
         return ChunkLabels.of(row).series(key, keyBytes, compute);
+    }
+
+    /**
+     * Returns the result of {@code compute}, which reads only {@link #streamLabels} and {@link
+     * #metadata}. It is reused like a {@link #series}, and a query uses only one of the two
+     * methods.
+     */
+    public Labels storedLabels(Supplier<Labels> compute) {
+        var key = new ArrayList<@Nullable Object>(16);
+        addStoredLabels(key);
+        return ChunkLabels.of(row).series(key, LABEL_BYTES + 8L * key.size(), compute);
+    }
+
+    private void addStoredLabels(List<@Nullable Object> key) {
+        key.add(scheme());
+        for (LabelScheme.NamedLabel each : scheme().allLabels())
+            key.add(showsStored(each.name()) ? each.label().read(row.position()) : null);
+        QueryWork.count(16L * key.size());
+        if (showsTenant) key.add(find(StoredLabel.TENANT));
     }
 
     /** Returns the stored fields that are not labels, if a pipeline can read them. */

@@ -48,6 +48,11 @@ public final class LogSelection {
             return false;
         }
 
+        /** See {@link RowStage#sharedField}. */
+        default @Nullable String sharedField() {
+            return null;
+        }
+
         /** Returns null if the output can read more than a {@link LabelUse} allows. */
         default @Nullable LabelUse labelUse() {
             return null;
@@ -217,6 +222,11 @@ public final class LogSelection {
         @Override
         public boolean mayWrite(String field) {
             return output.mayWrite(field);
+        }
+
+        @Override
+        public @Nullable String sharedField() {
+            return output.sharedField();
         }
 
         @Override
