@@ -80,7 +80,7 @@ record Fixture(Path root, JsonNode expected) {
     static final List<String> LOGQL_RULE_VERSIONS = List.of("v12");
 
     /** The format versions that have a node with the content ids of Loki pushes. */
-    static final List<String> CONTENT_ID_VERSIONS = List.of("v12", "v18");
+    static final List<String> CONTENT_ID_VERSIONS = List.of("v12", "v18", "v24");
 
     /** The format versions that have a cluster with finished and unfinished reshardings. */
     static final List<String> RESHARDING_VERSIONS = List.of("v13");
