@@ -1,6 +1,5 @@
 package io.lynse.coordinator.routing;
 
-
 /** The latencies of one member's latest reads of one workload. Thread-safe. */
 final class RecentLatencies {
     private static final int SAMPLES_MAX = 16;
