@@ -426,7 +426,7 @@ class ServeCommandTest {
                         Map.of());
 
         assertThat(run.command().options.printableValues().values())
-                .contains("(set, not shown)", "lz4")
+                .contains("(set, not shown)", "zstd")
                 .noneMatch(text -> text.contains("hunter2"));
     }
 
