@@ -6,6 +6,7 @@ import io.airlift.compress.v3.zstd.ZstdJavaCompressor;
 import io.airlift.compress.v3.zstd.ZstdJavaDecompressor;
 import io.airlift.compress.v3.zstd.ZstdNativeCompressor;
 import io.airlift.compress.v3.zstd.ZstdNativeDecompressor;
+import io.lynse.error.IoErrors;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,9 @@ final class Zstandard {
             }
         } catch (IllegalStateException notLoaded) {
             failure = String.valueOf(notLoaded.getCause());
-        } catch (IOException | LinkageError notLoaded) {
+        } catch (IOException notWritten) {
+            failure = IoErrors.describe(notWritten);
+        } catch (LinkageError notLoaded) {
             failure = notLoaded.toString();
         }
         log.atWarn()
