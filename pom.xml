@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.1</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -66,29 +66,26 @@
       Overrides Spring Boot's version. Before 1.85, a channel could buffer all calls indefinitely after a temporary DNS
       failure (grpc-java issue 12958). A node's network outage causes such a failure on its peers.
     -->
-    <grpc-java.version>1.85.1</grpc-java.version>
-    <!-- Overrides Spring Boot's older version. Remove this once Spring Boot has caught up. -->
-    <tomcat.version>11.0.29</tomcat.version>
+    <grpc-java.version>1.86.0</grpc-java.version>
     <java.version>25</java.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
-    <kubernetes-model.version>7.3.1</kubernetes-model.version>
-    <qdrant-client.version>1.19.0</qdrant-client.version>
-    <archunit.version>1.5.0</archunit.version>
-    <bouncycastle.version>1.81</bouncycastle.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <exec-plugin.version>3.5.1</exec-plugin.version>
-    <google-java-format.version>1.36.1</google-java-format.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
+    <qdrant-client.version>1.20.0</qdrant-client.version>
+    <archunit.version>1.5.1</archunit.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <aircompressor.version>3.4</aircompressor.version>
-    <aws-sdk.version>2.54.13</aws-sdk.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
-    <hash4j.version>0.30.0</hash4j.version>
-    <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
+    <aircompressor.version>3.18</aircompressor.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
+    <hash4j.version>0.32.0</hash4j.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <antlr.version>4.13.2</antlr.version>
-    <re2j.version>1.8</re2j.version>
-    <pcollections.version>4.0.1</pcollections.version>
+    <re2j.version>1.9</re2j.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
     <codemirror__autocomplete.version>6.20.3</codemirror__autocomplete.version>
@@ -102,12 +99,12 @@
     <marijn__find-cluster-break.version>1.0.3</marijn__find-cluster-break.version>
     <style-mod.version>4.1.3</style-mod.version>
     <w3c-keyname.version>2.2.8</w3c-keyname.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <lucene.version>10.6.0</lucene.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <ratis.version>3.3.0</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
@@ -178,7 +175,6 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-restore-oracle</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
@@ -226,14 +222,27 @@
             <outputDirectory>${project.basedir}/target</outputDirectory> <!-- Also in the profile "quick". -->
           </configuration>
         </plugin>
-        <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <version>${protobuf-maven-plugin.version}</version>
-        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Lynse needs Maven 3.10 or newer. Run ./mvnw, which downloads it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Maven itself may run on JDK 17. Compilation and tests use the JDK 25 that this plugin selects. -->
       <!--
         This plugin is not marked as thread-safe, and .mvn/jvm.config silences Maven's warning about that.

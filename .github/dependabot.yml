@@ -1,6 +1,6 @@
 version: 2
 updates:
-  # The Dockerfile has no entry: its tags follow every update of Java 25 and Maven 3.9, and Dependabot does not read ARG.
+  # The Dockerfile has no entry: its tags follow every update of Java 25 and Maven 3.10, and Dependabot does not read ARG.
   - package-ecosystem: docker-compose
     directories: [/, /docker/grafana]
     schedule: {interval: weekly}

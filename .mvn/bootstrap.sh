@@ -4,7 +4,7 @@
 # LYNSE_DOWNLOAD_MIRROR is the URL of a directory with the same archives. See CONTRIBUTING.md.
 
 jdk_version=25.0.3 jdk_build=9
-maven_version=3.9.11
+maven_version=3.10.3
 
 download() { # URL FILE
   if command -v curl >/dev/null; then
@@ -72,15 +72,15 @@ require_jdk() { # sets java_home to a JDK 25 with a compiler
 }
 
 has_suitable_maven() {
-  command -v mvn >/dev/null && ! JAVA_HOME=$java_home mvn --version </dev/null 2>&1 | grep -Eq 'Apache Maven (2|3\.[0-7])\.'
+  command -v mvn >/dev/null && ! JAVA_HOME=$java_home mvn --version </dev/null 2>&1 | grep -Eq 'Apache Maven (2|3\.[0-9])\.'
 }
 
-require_maven() { # sets java_home, and maven to the command of Maven 3.8 or newer
+require_maven() { # sets java_home, and maven to the command of Maven 3.10 or newer
   require_jdk
   if has_suitable_maven; then maven=mvn && return; fi
   maven=$tool_cache/maven-$maven_version/bin/mvn
   [ ! -x "$maven" ] || return 0
   repository=${MVNW_REPOURL:-https://repo.maven.apache.org/maven2}
   install_archive "Maven $maven_version" "$repository/org/apache/maven/apache-maven/$maven_version/apache-maven-$maven_version-bin.tar.gz" \
-    "maven-$maven_version" 'You can also install Maven 3.8 or newer yourself.' </dev/null >&2 || exit 1
+    "maven-$maven_version" 'You can also install Maven 3.10 or newer yourself.' </dev/null >&2 || exit 1
 }

@@ -3,7 +3,7 @@
 #   PREBUILT_JARS  empty: Maven builds the jars in the first stage. 1: the jars in */target are used.
 # This file works with BuildKit and with the classic builder.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
-ARG MAVEN_IMAGE=maven:3.9-eclipse-temurin-25
+ARG MAVEN_IMAGE=maven:3.10-eclipse-temurin-25
 ARG PREBUILT_JARS=
 ARG SERVICE
 # The classic builder pulls the image of every stage, even an unused one. So prebuilt jars replace the image itself.

@@ -5,7 +5,7 @@
 # `mvn -DskipTests package` first. An image that was pulled from a registry is not replaced.
 set -euo pipefail
 [ $# -eq 0 ] || { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
-tag=maven:3.9-eclipse-temurin-25 base=eclipse-temurin:25-jre repository=$HOME/.m2/repository
+tag=maven:3.10-eclipse-temurin-25 base=eclipse-temurin:25-jre repository=$HOME/.m2/repository
 fail() { echo "docker/maven-image.sh: $*" >&2; exit 1; }
 
 grep -Eqs '^JAVA_VERSION="25[."]' "${JAVA_HOME:-}/release" || fail 'set JAVA_HOME to a JDK 25'

@@ -26,7 +26,7 @@ jobs:
     # The script installs Debian 12's packages as root, and needs a newer Node.js than Debian has.
     # The init process reaps the servers that tests kill.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --shm-size 2g
     env:
       PART: ${{ matrix.part }}
@@ -70,7 +70,7 @@ jobs:
       matrix:
         part: [cluster, engine, modules, clients]
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --shm-size 2g
     env:
       PART: ${{ matrix.part }}

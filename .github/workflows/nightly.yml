@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
     steps:
       - uses: actions/checkout@v7
         with:
@@ -24,7 +24,7 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
           restore-keys: maven-
-      - run: apt-get -qq update && apt-get -qq install -y python3-venv && .ci/site --no-browser
+      - run: .ci/site --no-browser
       - run: HOME=/root ./mvnw -Pfull,warnings -DskipTests package
       # The archive includes the sources, because bin/lynse and Maven rebuild whatever is older than its sources.
       - run: tar --exclude=./.git --format=posix -cf /tmp/build.tar .
@@ -60,7 +60,7 @@ jobs:
           - coverage
     # The container is that of ci.yml. Fault injection also needs network namespaces, mounts and loop devices.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --privileged --volume /dev:/dev
     env:
       AREAS: ${{ matrix.areas }}
@@ -80,6 +80,8 @@ jobs:
           name: build
           path: /tmp
       - run: tar -xf /tmp/build.tar && rm /tmp/build.tar
+      # The libraries that inject faults are in C23, which Debian 12's compiler does not support.
+      - run: micromamba create --quiet --yes --prefix /opt/gcc --channel conda-forge gcc=16 && ln -s /opt/gcc/bin/gcc /usr/local/bin/cc
       - if: contains(matrix.areas, 'large-demo')
         id: embeddings
         uses: actions/cache@v5
@@ -89,8 +91,6 @@ jobs:
       - if: contains(matrix.areas, 'large-demo') && steps.embeddings.outputs.cache-hit != 'true'
         name: Build the embedding set
         run: |
-          apt-get -qq update
-          apt-get -qq install -y python3-venv
           python3 -m venv /tmp/embedding-venv
           /tmp/embedding-venv/bin/pip install --quiet -r samples/debian-packages/requirements.txt
           /tmp/embedding-venv/bin/python samples/debian-packages/build_full_set.py /root/embeddings

@@ -33,6 +33,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: .ci/site --no-browser
       - run: ./mvnw -Pfull -DskipTests package
       - run: tools/release/check.sh archive

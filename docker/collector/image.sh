@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: docker/collector/image.sh TAG
 # Builds an image of the OpenTelemetry Collector from its Go modules, for machines without access to a registry.
-# Requires Go 1.26 or newer. The first build takes several minutes.
+# Requires Go 1.27 or newer. The first build takes several minutes.
 set -euo pipefail
 [ $# -eq 1 ] || { sed -n '2,4s/^# //p' "$0" >&2; exit 2; }
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -11,7 +11,7 @@ release=v0.165.0
 go run -C "$work" go.opentelemetry.io/collector/cmd/builder@$release --config "$here/builder.yaml" --skip-get-modules --skip-compilation
 # The builder would also download the modules that only the components' tests need.
 {
-  printf '%s\n' 'module otelcol' 'go 1.26.0' "require go.opentelemetry.io/collector/otelcol $release"
+  printf '%s\n' 'module otelcol' 'go 1.27.0' "require go.opentelemetry.io/collector/otelcol $release"
   sed -n 's/.*- gomod:/require/p' "$here/builder.yaml"
 } >"$work/sources/go.mod"
 mkdir "$work/image"

@@ -7,6 +7,9 @@ runs:
       with:
         distribution: temurin
         java-version: 25
+    - uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
     # The scripts install MinIO, SeaweedFS and actionlint with micromamba.
     - uses: mamba-org/setup-micromamba@v3
       with:

@@ -17,7 +17,7 @@ if [ "${1:-}" = --python-client ]; then
     test_filters.py::test_conditions_that_depend_on_an_index "$@"
 fi
 
-js_client=@qdrant/js-client-rest@1.20.0
+js_client=@qdrant/js-client-rest@1.21.0
 export QDRANT_CLIENTS=${XDG_CACHE_HOME:-$HOME/.cache}/lynse-qdrant-clients
 
 if [ "$(cat "$QDRANT_CLIENTS/installed.txt" 2>/dev/null)" != "$js_client" ]; then
@@ -27,7 +27,7 @@ if [ "$(cat "$QDRANT_CLIENTS/installed.txt" 2>/dev/null)" != "$js_client" ]; the
     cannot "$js_client"
   echo "$js_client" >"$QDRANT_CLIENTS/installed.txt"
 fi
-mvn --quiet dependency:build-classpath -Dmdep.outputFile="$QDRANT_CLIENTS/classpath.txt" || cannot 'the Java clients'
+../../../mvnw --quiet dependency:build-classpath -Dmdep.outputFile="$QDRANT_CLIENTS/classpath.txt" || cannot 'the Java clients'
 python=$(../python/client.sh ../qdrant/requirements.txt lynse-qdrant-check)
 
 exec "$python" -m pytest "$@"

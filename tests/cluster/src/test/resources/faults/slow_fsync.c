@@ -6,7 +6,7 @@
 
 static void delay(void) {
     const char *file = getenv("SLOW_FSYNC_FILE");
-    if (file != NULL && access(file, F_OK) == 0) usleep(400 * 1000);
+    if (file != nullptr && access(file, F_OK) == 0) usleep(400 * 1000);
 }
 
 int fsync(int descriptor) {

@@ -11,11 +11,11 @@
 
 static volatile long *offset;
 
-__attribute__((constructor)) static void open_offset(void) {
+[[gnu::constructor]] static void open_offset(void) {
   const char *file = getenv("WALL_CLOCK_OFFSET");
   int opened = file ? open(file, O_RDONLY) : -1;
   if (opened < 0) return;
-  void *mapped = mmap(NULL, sizeof(long), PROT_READ, MAP_SHARED, opened, 0);
+  void *mapped = mmap(nullptr, sizeof(long), PROT_READ, MAP_SHARED, opened, 0);
   if (mapped != MAP_FAILED) offset = mapped;
   close(opened);
 }
@@ -26,8 +26,7 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
   return failed;
 }
 
-int gettimeofday(struct timeval *restrict now, void *restrict zone) {
-  (void) zone;
+int gettimeofday(struct timeval *restrict now, void *restrict) {
   struct timespec precise;
   int failed = clock_gettime(CLOCK_REALTIME, &precise);
   now->tv_sec = precise.tv_sec;

@@ -128,6 +128,7 @@ public final class RequestMemory implements AutoCloseable {
         share.grow(bytes);
         // The arena is shared because log and engine threads read the block. It is closed
         // explicitly, because off-heap memory does not trigger garbage collection.
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         try {
             ByteBuffer block =
@@ -241,10 +242,9 @@ public final class RequestMemory implements AutoCloseable {
                     blocks.stream()
                             .filter(known -> known.bytes == old)
                             .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "The block does not belong to this request"));
+                            .orElseThrow(() ->
+                                    new IllegalArgumentException(
+                                            "The block does not belong to this request"));
             blocks.remove(block);
         }
         block.arena.close();

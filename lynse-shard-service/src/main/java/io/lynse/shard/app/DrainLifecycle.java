@@ -8,7 +8,7 @@ import io.lynse.shard.replica.MemberDriver;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.web.server.context.WebServerGracefulShutdownLifecycle;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 import java.time.Duration;
@@ -79,6 +79,6 @@ final class DrainLifecycle implements SmartLifecycle {
     /** Returns a phase that stops before the web server and gRPC begin to drain. */
     @Override
     public int getPhase() {
-        return WebServerGracefulShutdownLifecycle.SMART_LIFECYCLE_PHASE + 1;
+        return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 1;
     }
 }

@@ -5,7 +5,6 @@ import io.lynse.model.index.IndexDeclaration;
 import io.lynse.model.index.IndexDeclaration.Use;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.filter.TextIndexes;
-import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
 
@@ -39,8 +38,7 @@ public final class QdrantIndexDecoder implements IndexDeclaration.Decoder {
         Analysis analysis = TextIndexes.analysis(params);
         var matches = new IndexDeclaration.Text(path, analysis.options());
         // Text queries refuse the prefix tokenizer.
-        return NewerField.TEXT_SCORING.bytes(params) == null
-                        || analysis.tokenizer() == Analysis.Tokenizer.PREFIX
+        return !params.hasScoring() || analysis.tokenizer() == Analysis.Tokenizer.PREFIX
                 ? List.of(matches)
                 : List.of(matches, new IndexDeclaration.RankedText(path, analysis.options()));
     }

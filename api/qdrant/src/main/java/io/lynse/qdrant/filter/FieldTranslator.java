@@ -6,7 +6,6 @@ import io.lynse.model.filter.FilterTerm;
 import io.lynse.model.filter.Operand;
 import io.lynse.model.filter.TypedOperator;
 import io.lynse.model.filter.UuidSpellings;
-import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.qdrant.client.grpc.Common.DatetimeRange;
@@ -116,12 +115,13 @@ final class FieldTranslator {
             case PREFIX ->
                     FilterTerm.call(
                             TypedOperator.ANY_PREFIX, path, TextMatch.literal(match.getPrefix()));
-            case MATCHVALUE_NOT_SET -> {
-                String part = NewerField.SUBSTRING.string(match);
-                if (part == null)
+            case SUBSTRING ->
+                    FilterTerm.call(
+                            TypedOperator.ANY_SUBSTRING,
+                            path,
+                            TextMatch.literal(match.getSubstring()));
+            case MATCHVALUE_NOT_SET ->
                     throw QdrantErrors.wrongInput("filter: Malformed Match condition");
-                yield FilterTerm.call(TypedOperator.ANY_SUBSTRING, path, TextMatch.literal(part));
-            }
         };
     }
 

@@ -44,7 +44,7 @@ public final class TextIndexes {
                         case Whitespace -> Tokenizer.WHITESPACE;
                         case Prefix -> Tokenizer.PREFIX;
                         case Multilingual -> Tokenizer.MULTILINGUAL;
-                        case UNRECOGNIZED -> throw invalid("unknown tokenizer");
+                        case Code, UNRECOGNIZED -> throw invalid("unknown tokenizer");
                     },
                     !index.hasLowercase() || index.getLowercase(),
                     index.getAsciiFolding(),

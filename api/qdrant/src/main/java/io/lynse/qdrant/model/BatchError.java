@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * The error of one query in a batch with {@code on_error: fail_query}. The messages of Qdrant 1.19
+ * The error of one query in a batch with {@code on_error: fail_query}. The messages of Qdrant 1.20
  * lack it, so a result has it as an unknown field.
  *
  * @param missingPoint the example that does not exist, if the code is {@code POINT_NOT_FOUND}

@@ -1,9 +1,7 @@
 package io.lynse.qdrant.model;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Parser;
@@ -12,37 +10,26 @@ import com.google.protobuf.UnknownFieldSet;
 import io.lynse.error.IoErrors;
 import io.lynse.http.error.HttpRejection;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
-import io.qdrant.client.grpc.Collections.TextIndexParams;
-import io.qdrant.client.grpc.Common.Match;
 import io.qdrant.client.grpc.Points.DenseVector;
-import io.qdrant.client.grpc.Points.Expression;
 import io.qdrant.client.grpc.Points.Query;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
 import io.qdrant.client.grpc.Points.QueryPoints;
-import io.qdrant.client.grpc.Points.SumExpression;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
 /**
- * The request fields of Qdrant 1.21 that Lynse implements, and that the messages of Qdrant 1.19
+ * The request fields of Qdrant 1.21 that Lynse implements, and that the messages of Qdrant 1.20
  * lack. Both protocols store each one as an unknown field with Qdrant's number.
  */
 public enum NewerField {
     REQUIRE_TENANT_FILTER(StrictModeConfig.getDescriptor(), 23, null),
-    /** BM25 is the only type, and its message is empty. */
-    TEXT_SCORING(TextIndexParams.getDescriptor(), 12, Empty.getDescriptor()),
-    SUBSTRING(Match.getDescriptor(), 12, null),
-    ACOSH(Expression.getDescriptor(), 20, Expression.getDescriptor()),
-    MAX(Expression.getDescriptor(), 21, SumExpression.getDescriptor()),
-    MIN(Expression.getDescriptor(), 22, SumExpression.getDescriptor()),
     /** See {@link PrefetchResult}. */
     WITH_PREFETCH_SCORES(QueryPoints.getDescriptor(), 16, null),
     /** See {@link BatchError}. */
     ON_ERROR(QueryBatchPoints.getDescriptor(), 5, null),
-    /** See {@link TextInput}. */
-    TEXT(Query.getDescriptor(), 12, null),
+
     /** The components of the vector are the weights. */
     DBSF(Query.getDescriptor(), 13, DenseVector.getDescriptor());
 
@@ -63,7 +50,7 @@ public enum NewerField {
         return null;
     }
 
-    /** Returns a message type of Qdrant 1.19 with the wire format of the field's value, or null. */
+    /** Returns a message type of Qdrant 1.20 with the wire format of the field's value, or null. */
     public @Nullable Descriptor contentType() {
         return contentType;
     }
@@ -73,30 +60,20 @@ public enum NewerField {
         return WireFields.bytes(message.getUnknownFields(), number);
     }
 
-    /** Returns the value of a string field, or null if the field is not set. */
-    public @Nullable String string(MessageOrBuilder message) {
-        ByteString bytes = bytes(message);
-        if (bytes == null) return null;
-        if (!bytes.isValidUtf8()) throw malformed("invalid UTF-8");
-        return bytes.toStringUtf8();
-    }
-
     /** Returns the value of a message field, or null if the field is not set. */
     public <T> @Nullable T parse(MessageOrBuilder message, Parser<T> parser) {
         ByteString bytes = bytes(message);
         if (bytes == null) return null;
-        // Without aliasing, each level of a formula would copy the levels below it.
-        CodedInputStream input = bytes.newCodedInput();
-        input.enableAliasing(true);
+
         try {
-            return parser.parseFrom(input);
+            return parser.parseFrom(bytes);
         } catch (IOException invalid) {
             throw malformed(IoErrors.describe(invalid));
         }
     }
 
     /**
-     * Returns the fields of a message that Qdrant 1.19 has no type for, and refuses other fields.
+     * Returns the fields of a message that Qdrant 1.20 has no type for, and refuses other fields.
      */
     UnknownFieldSet fieldsOf(ByteString message, String typeName, int numberMax) {
         try {

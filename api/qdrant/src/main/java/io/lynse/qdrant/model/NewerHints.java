@@ -2,6 +2,7 @@ package io.lynse.qdrant.model;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
@@ -16,6 +17,7 @@ import io.qdrant.client.grpc.Collections.HnswConfigDiff;
 import io.qdrant.client.grpc.Collections.MaxOptimizationThreads;
 import io.qdrant.client.grpc.Collections.Memory;
 import io.qdrant.client.grpc.Collections.QuantizationType;
+import io.qdrant.client.grpc.Collections.TokenizerType;
 import io.qdrant.client.grpc.Collections.TurboQuantBitSize;
 import io.qdrant.client.grpc.Collections.UpdateCollection;
 import io.qdrant.client.grpc.JsonWithInt.Value;
@@ -28,8 +30,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The request fields and enum values of Qdrant 1.21 that the messages of Qdrant 1.19 lack, and that
- * Lynse accepts and drops. They tune Qdrant's storage or speed, and no correct result needs them.
+ * The request fields and enum values of Qdrant 1.20 and 1.21 that Lynse accepts and drops. They
+ * tune Qdrant's storage or speed, and no correct result needs them. This class also knows the
+ * settings of Qdrant 1.20 that would change results, and that Lynse lacks.
  */
 public final class NewerHints {
     private static final Map<Descriptor, Map<Integer, String>> FIELDS =
@@ -77,7 +80,22 @@ public final class NewerHints {
         return ENUM_VALUES.getOrDefault(type, Map.of()).containsValue(jsonName);
     }
 
-    /** Returns the message without these fields, at any depth. Its other unknown fields remain. */
+    /** Returns whether the field is the parameter {@code nested} of a payload index. */
+    public static boolean isUnsupported(FieldDescriptor field) {
+        return field.getName().equals("nested")
+                && field.getContainingType().getName().endsWith("IndexParams");
+    }
+
+    public static boolean isUnsupported(EnumValueDescriptor value) {
+        return value.equals(TokenizerType.Code.getValueDescriptor());
+    }
+
+    /**
+     * Returns the message without hints, at any depth. Its other unknown fields remain. Releases
+     * with older messages could not read a stored hint.
+     *
+     * @throws io.lynse.http.error.HttpRejection if the message has an unsupported setting
+     */
     public static Message clearFields(Message message) {
         if (message instanceof Value) return message; // JSON can be large, and has no settings
         Descriptor type = message.getDescriptorForType();
@@ -85,6 +103,12 @@ public final class NewerHints {
         // No message has both a hint and an implemented newer field.
         if (FIELDS.containsKey(type)) copy.setUnknownFields(UnknownFieldSet.getDefaultInstance());
         for (FieldDescriptor field : type.getFields()) {
+            if (!field.isRepeated()
+                    && message.hasField(field)
+                    && isHint(field, message.getField(field))) {
+                copy.clearField(field);
+                continue;
+            }
             if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) continue;
             if (field.isRepeated()) {
                 copy.clearField(field);
@@ -96,5 +120,16 @@ public final class NewerHints {
             }
         }
         return copy.build();
+    }
+
+    private static boolean isHint(FieldDescriptor field, Object value) {
+        if (isUnsupported(field))
+            throw QdrantErrors.unsupported("the parameter `nested` of a payload index");
+        if (!(value instanceof EnumValueDescriptor constant))
+            return isField(field.getContainingType(), field.getNumber());
+        if (isUnsupported(constant)) throw QdrantErrors.unsupported("the tokenizer `code`");
+        return ENUM_VALUES
+                .getOrDefault(constant.getType(), Map.of())
+                .containsKey(constant.getNumber());
     }
 }

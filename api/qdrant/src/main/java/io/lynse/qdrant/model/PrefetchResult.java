@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * The result of one point in one prefetch, which {@code with_prefetch_scores} adds to a response.
- * The messages of Qdrant 1.19 lack it, so a point has it as an unknown field.
+ * The messages of Qdrant 1.20 lack it, so a point has it as an unknown field.
  *
  * @param isFound whether the prefetch returned the point
  * @param score the point's score there, or null if the prefetch has no scores
@@ -78,13 +78,11 @@ public record PrefetchResult(boolean isFound, @Nullable Float score, List<Prefet
         if (list.getLengthDelimitedList().isEmpty()) return List.of();
         return list.getLengthDelimitedList().stream()
                 .map(WireFields::parseOwn)
-                .map(
-                        fields ->
-                                new PrefetchResult(
-                                        fields.hasField(SCORE_FIELD)
-                                                || fields.hasField(UNSCORED_FIELD),
-                                        WireFields.float32(fields, SCORE_FIELD),
-                                        decode(fields.getField(INNER_FIELD))))
+                .map(fields ->
+                        new PrefetchResult(
+                                fields.hasField(SCORE_FIELD) || fields.hasField(UNSCORED_FIELD),
+                                WireFields.float32(fields, SCORE_FIELD),
+                                decode(fields.getField(INNER_FIELD))))
                 .toList();
     }
 }

@@ -57,7 +57,7 @@ public final class QdrantErrors {
 
     /** Returns the error for a part of a gRPC request that only a newer client can send. */
     public static HttpRejection newer(String part) {
-        return unsupported(part + ", which is newer than Qdrant 1.19");
+        return unsupported(part + ", which is newer than Qdrant 1.20");
     }
 
     public static HttpRejection unknownField(String messageType, int number) {

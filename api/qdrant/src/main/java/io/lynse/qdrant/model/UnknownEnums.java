@@ -8,7 +8,7 @@ import io.qdrant.client.grpc.JsonWithInt.Value;
 import java.util.List;
 
 /**
- * Removes the enum numbers that the messages of Qdrant 1.19 do not define. Protobuf parses such a
+ * Removes the enum numbers that the messages of Qdrant 1.20 do not define. Protobuf parses such a
  * number, but the generated builders throw when they copy it.
  */
 public final class UnknownEnums {
@@ -28,10 +28,9 @@ public final class UnknownEnums {
         Message.Builder copy =
                 message.newBuilderForType().setUnknownFields(message.getUnknownFields());
         message.getAllFields()
-                .forEach(
-                        (field, child) -> {
-                            if (!isUnknown(child)) copy.setField(field, copyKnown(child));
-                        });
+                .forEach((field, child) -> {
+                    if (!isUnknown(child)) copy.setField(field, copyKnown(child));
+                });
         return copy.build();
     }
 

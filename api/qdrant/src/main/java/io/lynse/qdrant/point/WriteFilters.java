@@ -3,7 +3,6 @@ package io.lynse.qdrant.point;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.model.filter.Condition;
 import io.lynse.qdrant.filter.FilterTranslator;
-import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 import io.qdrant.client.grpc.Common;
@@ -70,7 +69,7 @@ final class WriteFilters {
             throw refused("a range without a bound");
         if (field.getMatch().hasPrefix() && field.getMatch().getPrefix().isEmpty())
             throw refused("an empty prefix");
-        if ("".equals(NewerField.SUBSTRING.string(field.getMatch())))
+        if (field.getMatch().hasSubstring() && field.getMatch().getSubstring().isEmpty())
             throw refused("an empty substring");
     }
 

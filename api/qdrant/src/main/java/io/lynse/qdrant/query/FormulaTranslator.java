@@ -11,7 +11,6 @@ import io.lynse.model.formula.Term.Unary;
 import io.lynse.qdrant.filter.FilterTranslator;
 import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.model.JsonValues;
-import io.lynse.qdrant.model.NewerExpression;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
@@ -105,7 +104,17 @@ final class FormulaTranslator {
                     case LIN_DECAY -> decay(Decay.Shape.LIN, expression.getLinDecay(), below);
                     case EXP_DECAY -> decay(Decay.Shape.EXP, expression.getExpDecay(), below);
                     case GAUSS_DECAY -> decay(Decay.Shape.GAUSS, expression.getGaussDecay(), below);
-                    case VARIANT_NOT_SET -> newer(NewerExpression.of(expression), below);
+                    case ACOSH ->
+                            new Unary(Unary.Function.ACOSH, term(expression.getAcosh(), below));
+                    case MAX ->
+                            new Term.Extremum(
+                                    Term.Extremum.Kind.MAX,
+                                    terms(expression.getMax().getMaxList(), below));
+                    case MIN ->
+                            new Term.Extremum(
+                                    Term.Extremum.Kind.MIN,
+                                    terms(expression.getMin().getMinList(), below));
+                    case VARIANT_NOT_SET -> throw missing("an expression");
                 };
         size.addText(term);
         return term;
@@ -113,16 +122,6 @@ final class FormulaTranslator {
 
     private List<Term> terms(List<Expression> expressions, int depth) {
         return expressions.stream().map(expression -> term(expression, depth)).toList();
-    }
-
-    private Term newer(@Nullable NewerExpression expression, int depth) {
-        if (expression == null) throw missing("an expression");
-        List<Term> operands = terms(expression.operands(), depth);
-        return switch (expression.operator()) {
-            case MAX -> new Term.Extremum(Term.Extremum.Kind.MAX, operands);
-            case MIN -> new Term.Extremum(Term.Extremum.Kind.MIN, operands);
-            default -> new Unary(Unary.Function.ACOSH, operands.getFirst());
-        };
     }
 
     private Term variable(String name) {

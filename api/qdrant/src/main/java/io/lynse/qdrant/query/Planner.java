@@ -13,7 +13,6 @@ import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PointIds;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
-import io.lynse.qdrant.model.TextInput;
 import io.lynse.qdrant.model.VectorData;
 import io.lynse.qdrant.model.VectorSpace;
 import io.lynse.qdrant.point.Orderings;
@@ -201,6 +200,7 @@ final class Planner {
         Points.Query query = request.getQuery();
         return switch (query.getVariantCase()) {
             case VARIANT_NOT_SET -> newerScoring(request);
+            case TEXT -> TextQueries.plan(query.getText(), request, schema);
             case NEAREST -> nearest(request, query.getNearest());
             case NEAREST_WITH_MMR -> diverse(request, query.getNearestWithMmr(), limit);
             case RECOMMEND -> recommend(request, query.getRecommend());
@@ -228,8 +228,7 @@ final class Planner {
 
     /** Plans a query whose kind is a {@link NewerField}, or a request without a query. */
     private Scoring newerScoring(PrefetchQuery request) {
-        TextInput text = TextInput.of(request.getQuery());
-        if (text != null) return TextQueries.plan(text, request, schema);
+
         Points.DenseVector weights =
                 NewerField.DBSF.parse(request.getQuery(), Points.DenseVector.parser());
         if (weights != null) return scoreFusion(weights.getDataList(), request.getPrefetchCount());

@@ -8,10 +8,11 @@ import io.lynse.qdrant.filter.PayloadPath;
 import io.lynse.qdrant.filter.TextIndexes;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.Schema;
-import io.lynse.qdrant.model.TextInput;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
+import io.qdrant.client.grpc.Points.Bm25Params;
 import io.qdrant.client.grpc.Points.PrefetchQuery;
+import io.qdrant.client.grpc.Points.TextQuery;
 
 import java.util.List;
 
@@ -21,14 +22,15 @@ final class TextQueries {
 
     private TextQueries() {}
 
-    static Scoring.ByText plan(TextInput input, PrefetchQuery request, Schema schema) {
+    static Scoring.ByText plan(TextQuery input, PrefetchQuery request, Schema schema) {
         if (request.getUsing().isEmpty())
             throw QdrantErrors.wrongInput(
                     "a text query needs `using`, which names the payload field to search");
         if (request.getParams().getIdf().hasCorpus())
             throw QdrantErrors.unsupported("`params.idf.corpus` in a text query");
-        double k1 = input.k() == null ? PathBm25.DEFAULT_K1 : input.k();
-        double b = input.b() == null ? PathBm25.DEFAULT_B : input.b();
+        Bm25Params bm25 = input.getBm25();
+        double k1 = bm25.hasK() ? bm25.getK() : PathBm25.DEFAULT_K1;
+        double b = bm25.hasB() ? bm25.getB() : PathBm25.DEFAULT_B;
         if (!(k1 >= 0 && Double.isFinite(k1)))
             throw QdrantErrors.validation(
                     BM25_FIELD + "k", "must be a finite number, 0.0 or larger");
@@ -41,8 +43,7 @@ final class TextQueries {
             throw QdrantErrors.unsupported("text queries on a field inside an array of objects");
         String path = PathSyntax.format(segments);
         return new Scoring.ByText(
-                input.utf8().toStringUtf8(),
-                new PathBm25(path, analysis(path, schema).options(), k1, b));
+                input.getQuery(), new PathBm25(path, analysis(path, schema).options(), k1, b));
     }
 
     private static Analysis analysis(String path, Schema schema) {

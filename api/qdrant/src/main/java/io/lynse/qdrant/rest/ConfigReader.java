@@ -1,9 +1,7 @@
 package io.lynse.qdrant.rest;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
-import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.CreateCollection;
@@ -17,6 +15,7 @@ import io.qdrant.client.grpc.Collections.StemmingAlgorithm;
 import io.qdrant.client.grpc.Collections.StopwordsSet;
 import io.qdrant.client.grpc.Collections.StrictModeConfig;
 import io.qdrant.client.grpc.Collections.TextIndexParams;
+import io.qdrant.client.grpc.Collections.TextScoringParams;
 import io.qdrant.client.grpc.Collections.TokenizerType;
 import io.qdrant.client.grpc.Collections.VectorsConfig;
 import io.qdrant.client.grpc.Collections.VectorsConfigDiff;
@@ -69,7 +68,7 @@ final class ConfigReader {
             case TextIndexParams.Builder text -> {
                 RequestReader.members(text.setTokenizer(TokenizerType.Word), json);
                 if (json.has("scoring") && !Boolean.FALSE.equals(json.get("scoring").value()))
-                    NewerField.TEXT_SCORING.set(text, ByteString.EMPTY);
+                    text.setScoring(TextScoringParams.getDefaultInstance());
             }
             case StopwordsSet.Builder stopwords when json.isString() ->
                     stopwords.addLanguages(json.string());
@@ -93,11 +92,10 @@ final class ConfigReader {
         List<String> known = JsonMapping.of(StrictModeConfig.getDescriptor()).knownKeys();
         List<String> unknown =
                 json.keys().stream()
-                        .filter(
-                                key ->
-                                        json.has(key)
-                                                && !known.contains(key)
-                                                && !key.equals(TenantFilterSetting.KEY))
+                        .filter(key ->
+                                json.has(key)
+                                        && !known.contains(key)
+                                        && !key.equals(TenantFilterSetting.KEY))
                         .limit(LOGGED_KEYS_MAX)
                         .map(JsonNode::abridged)
                         .toList();

@@ -1,7 +1,6 @@
 package io.lynse.qdrant.rest;
 
 import io.lynse.model.field.Timestamp;
-import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Common.DatetimeRange;
 import io.qdrant.client.grpc.Common.FieldCondition;
@@ -72,7 +71,7 @@ final class FilterReader {
         String kind = kinds.getFirst();
         JsonNode operand = json.get(kind);
         if (kind.equals("substring")) {
-            NewerField.SUBSTRING.set(match, operand.utf8());
+            match.setSubstringBytes(operand.utf8());
             return;
         }
         String field =

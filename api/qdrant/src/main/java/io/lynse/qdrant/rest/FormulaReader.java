@@ -1,8 +1,6 @@
 package io.lynse.qdrant.rest;
 
 import io.lynse.qdrant.model.JsonValues;
-import io.lynse.qdrant.model.NewerExpression;
-import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points.DecayParamsExpression;
 import io.qdrant.client.grpc.Points.Expression;
@@ -50,10 +48,9 @@ final class FormulaReader {
             }
             case "sum" -> out.getSumBuilder().addAllSum(expressions(operand));
             case "mult" -> out.getMultBuilder().addAllMult(expressions(operand));
-            case "max" -> new NewerExpression(NewerField.MAX, expressions(operand)).addTo(out);
-            case "min" -> new NewerExpression(NewerField.MIN, expressions(operand)).addTo(out);
-            case "acosh" ->
-                    new NewerExpression(NewerField.ACOSH, List.of(expression(operand))).addTo(out);
+            case "max" -> out.getMaxBuilder().addAllMax(expressions(operand));
+            case "min" -> out.getMinBuilder().addAllMin(expressions(operand));
+            case "acosh" -> out.setAcosh(expression(operand));
             case "div" -> {
                 operand.allowOnly(List.of("left", "right", "by_zero_default"));
                 out.getDivBuilder()

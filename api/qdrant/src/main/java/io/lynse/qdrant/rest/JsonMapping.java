@@ -5,6 +5,8 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 
+import io.lynse.qdrant.model.NewerHints;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -103,7 +105,7 @@ record JsonMapping(
                     RecommendPoints.positive RecommendPoints.negative RecommendPointGroups.positive
                     RecommendPointGroups.negative Condition.field Condition.filter datetime_range
                     FieldCondition.range nearest_with_mmr QuantizationConfigDiff.disabled
-                    KeywordIndexParams.prefix
+                    KeywordIndexParams.prefix TextIndexParams.scoring id_tracker created_at
                     """);
 
     /** The fields whose key must be present, in addition to all unqualified names here. */
@@ -155,6 +157,7 @@ record JsonMapping(
         for (FieldDescriptor field : type.getFields()) {
             String name = field.getName();
             String qualified = type.getName() + "." + name;
+            if (NewerHints.isUnsupported(field)) continue;
             if (!KEYS.containsKey(qualified)
                     && (WITHOUT_KEY.contains(name) || WITHOUT_KEY.contains(qualified))) {
                 continue;
@@ -193,8 +196,9 @@ record JsonMapping(
     private static String createName(EnumValueDescriptor value) {
         String type = value.getType().getName();
         String name = value.getName().replace("FieldType", "");
-        if (name.contains("Unknown") || (type.equals("Datatype") && name.equals("Default")))
-            return "";
+        if (NewerHints.isUnsupported(value)
+                || name.contains("Unknown")
+                || (type.equals("Datatype") && name.equals("Default"))) return "";
         return type.equals("Distance") || type.equals("ReplicaState")
                 ? name
                 : WORD_BOUNDARY.matcher(name).replaceAll("_").toLowerCase(Locale.ROOT);

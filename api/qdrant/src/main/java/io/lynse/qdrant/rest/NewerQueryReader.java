@@ -1,27 +1,26 @@
 package io.lynse.qdrant.rest;
 
-import com.google.protobuf.ByteString;
-
 import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PrefetchResult;
-import io.lynse.qdrant.model.TextInput;
 import io.qdrant.client.grpc.Points.DenseVector;
 import io.qdrant.client.grpc.Points.Query;
 import io.qdrant.client.grpc.Points.QueryBatchPoints;
 import io.qdrant.client.grpc.Points.QueryPoints;
-
-import org.jspecify.annotations.Nullable;
+import io.qdrant.client.grpc.Points.TextQuery;
 
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reads the kinds and options of a query that are {@linkplain NewerField newer fields}. */
+/**
+ * Reads text queries, and the kinds and options of a query that are {@linkplain NewerField newer
+ * fields}.
+ */
 final class NewerQueryReader {
     private static final List<String> KINDS =
             Stream.concat(
                             JsonMapping.of(Query.getDescriptor()).alternatives().stream(),
-                            Stream.of("dbsf", "text"))
+                            Stream.of("dbsf"))
                     .toList();
 
     private NewerQueryReader() {}
@@ -32,7 +31,7 @@ final class NewerQueryReader {
         if (KINDS.stream().filter(json::has).count() > 1)
             throw json.invalid("expected exactly " + JsonNode.oneOf(KINDS));
         if (json.has("text")) {
-            text(json.get("text")).addTo(query);
+            query.setText(text(json.get("text")));
         } else {
             NewerField.DBSF.set(query, weights(json.get("dbsf")).toByteString());
         }
@@ -55,19 +54,18 @@ final class NewerQueryReader {
     }
 
     /** Refuses unknown keys, because an ignored parameter would change the scores. */
-    private static TextInput text(JsonNode json) {
-        if (json.isString()) return new TextInput(json.utf8(), null, null);
+    private static TextQuery.Builder text(JsonNode json) {
+        TextQuery.Builder text = TextQuery.newBuilder();
+        if (json.isString()) return text.setQueryBytes(json.utf8());
         json.allowOnly(List.of("query", "scoring"));
-        ByteString text = json.require("query").utf8();
-        if (!json.has("scoring")) return new TextInput(text, null, null);
+        text.setQueryBytes(json.require("query").utf8());
+        if (!json.has("scoring")) return text;
         json.get("scoring").allowOnly(List.of("bm25"));
         JsonNode bm25 = json.get("scoring").require("bm25");
         bm25.allowOnly(List.of("k", "b"));
-        return new TextInput(text, floatOrNull(bm25.get("k")), floatOrNull(bm25.get("b")));
-    }
-
-    private static @Nullable Float floatOrNull(JsonNode json) {
-        return json.isPresent() ? Float.valueOf(json.float32()) : null;
+        if (bm25.has("k")) text.getBm25Builder().setK(bm25.get("k").float32());
+        if (bm25.has("b")) text.getBm25Builder().setB(bm25.get("b").float32());
+        return text;
     }
 
     private static DenseVector weights(JsonNode dbsf) {

@@ -8,7 +8,6 @@ import com.google.protobuf.Message;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.qdrant.model.BatchError;
 import io.lynse.qdrant.model.JsonValues;
-import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.PrefetchResult;
 import io.lynse.qdrant.model.TenantFilterSetting;
 import io.qdrant.client.grpc.Collections.BinaryQuantizationQueryEncoding;
@@ -320,7 +319,7 @@ final class ResponseWriter {
                 "\"type\":\""
                         + field.getName().replace("_index_params", "\"")
                         + (params.getKeywordIndexParams().hasPrefix() ? ",\"prefix\":true" : "")
-                        + (NewerField.TEXT_SCORING.bytes(params.getTextIndexParams()) == null
+                        + (!params.getTextIndexParams().hasScoring()
                                 ? ""
                                 : ",\"scoring\":{\"type\":\"bm25\"}"));
     }

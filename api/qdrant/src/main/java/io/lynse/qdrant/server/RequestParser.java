@@ -11,7 +11,11 @@ import io.lynse.qdrant.model.NewerField;
 import io.lynse.qdrant.model.NewerHints;
 import io.lynse.qdrant.model.QdrantErrors;
 import io.lynse.qdrant.model.UnknownEnums;
+import io.qdrant.client.grpc.Collections.CreateCollection;
+import io.qdrant.client.grpc.Collections.UpdateCollection;
 import io.qdrant.client.grpc.JsonWithInt.NullValue;
+import io.qdrant.client.grpc.Points.CreateFieldIndexCollection;
+import io.qdrant.client.grpc.Points.CreateVectorNameRequest;
 import io.qdrant.client.grpc.Points.ReadConsistencyType;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +51,17 @@ final class RequestParser implements ProtobufMessages.UnknownParts {
         if (hasReplaceableValue) request = UnknownEnums.clear(request);
         // The parser keeps all unknown fields or none, and a stored hint would grow with each
         // update.
-        return hasHint && hasNewerField ? NewerHints.clearFields(request) : request;
+        return (hasHint && hasNewerField) || hasSettings(prototype)
+                ? NewerHints.clearFields(request)
+                : request;
+    }
+
+    /** Returns whether a request can have the hints that the messages define. */
+    private static boolean hasSettings(Message request) {
+        return request instanceof CreateCollection
+                || request instanceof UpdateCollection
+                || request instanceof CreateFieldIndexCollection
+                || request instanceof CreateVectorNameRequest;
     }
 
     @Override

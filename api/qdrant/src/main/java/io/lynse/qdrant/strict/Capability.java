@@ -1,6 +1,5 @@
 package io.lynse.qdrant.strict;
 
-import io.lynse.qdrant.model.NewerField;
 import io.qdrant.client.grpc.Collections.IntegerIndexParams;
 import io.qdrant.client.grpc.Collections.PayloadIndexParams;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
@@ -96,9 +95,8 @@ enum Capability {
             case BOOLEAN -> Set.of(BOOL);
             case TEXT, TEXT_ANY -> Set.of(TEXT);
             case PHRASE -> Set.of(TEXT_PHRASE);
-            case PREFIX -> Set.of(KEYWORD_PREFIX);
-            case MATCHVALUE_NOT_SET ->
-                    NewerField.SUBSTRING.bytes(match) == null ? Set.of() : Set.of(KEYWORD_PREFIX);
+            case PREFIX, SUBSTRING -> Set.of(KEYWORD_PREFIX);
+            case MATCHVALUE_NOT_SET -> Set.of();
         };
     }
 

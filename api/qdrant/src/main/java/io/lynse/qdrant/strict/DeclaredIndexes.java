@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 
 import io.lynse.http.error.HttpRejection;
 import io.lynse.qdrant.filter.PayloadPath;
-import io.lynse.qdrant.model.NewerExpression;
 import io.qdrant.client.grpc.Collections.PayloadSchemaInfo;
 import io.qdrant.client.grpc.Common.Filter;
 import io.qdrant.client.grpc.Points.Expression;
@@ -29,12 +28,10 @@ final class DeclaredIndexes {
     private final Map<String, List<PayloadSchemaInfo>> byPath = new HashMap<>();
 
     DeclaredIndexes(Map<String, PayloadSchemaInfo> indexes) {
-        indexes.forEach(
-                (path, index) ->
-                        byPath.computeIfAbsent(
-                                        PayloadPath.normalize("field_name", path),
-                                        _ -> new ArrayList<>())
-                                .add(index));
+        indexes.forEach((path, index) ->
+                byPath.computeIfAbsent(
+                                PayloadPath.normalize("field_name", path), _ -> new ArrayList<>())
+                        .add(index));
     }
 
     boolean cover(Filter filter) {
@@ -72,10 +69,6 @@ final class DeclaredIndexes {
                     require(
                             Filter.newBuilder().addMust(expression.getCondition()).build(),
                             FORMULA);
-            case VARIANT_NOT_SET -> {
-                NewerExpression newer = NewerExpression.of(expression);
-                if (newer != null) newer.operands().forEach(this::require);
-            }
             default -> requireForOperands(expression);
         }
     }
@@ -116,13 +109,12 @@ final class DeclaredIndexes {
                 .filter(leaf -> leaf.nesting() == null)
                 .flatMap(leaf -> at(leaf.path()).stream())
                 .map(PayloadSchemaInfo::getParams)
-                .anyMatch(
-                        params ->
-                                params.getKeywordIndexParams().getIsTenant()
-                                        || params.getUuidIndexParams().getIsTenant()
-                                        || params.getIntegerIndexParams().getIsPrincipal()
-                                        || params.getFloatIndexParams().getIsPrincipal()
-                                        || params.getDatetimeIndexParams().getIsPrincipal());
+                .anyMatch(params ->
+                        params.getKeywordIndexParams().getIsTenant()
+                                || params.getUuidIndexParams().getIsTenant()
+                                || params.getIntegerIndexParams().getIsPrincipal()
+                                || params.getFloatIndexParams().getIsPrincipal()
+                                || params.getDatetimeIndexParams().getIsPrincipal());
     }
 
     private static HttpRejection missing(

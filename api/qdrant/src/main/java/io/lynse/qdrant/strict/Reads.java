@@ -170,7 +170,7 @@ final class Reads {
         return switch (query.getVariantCase()) {
             case NEAREST, NEAREST_WITH_MMR, RECOMMEND, DISCOVER, CONTEXT, RELEVANCE_FEEDBACK ->
                     true;
-            case ORDER_BY, FUSION, RRF, SAMPLE, FORMULA, VARIANT_NOT_SET -> false;
+            case ORDER_BY, FUSION, RRF, SAMPLE, FORMULA, TEXT, VARIANT_NOT_SET -> false;
         };
     }
 

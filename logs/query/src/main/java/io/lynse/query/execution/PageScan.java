@@ -117,7 +117,7 @@ final class PageScan implements ScanVisitor<PageScan> {
     /** Without a direction, chunks are visited as they are stored, which suits remote reads. */
     @Override
     public int compare(Extent left, Extent right) {
-        int byRank = direction * Long.compare(firstRank(left), firstRank(right));
+        int byRank = compareRanks(firstRank(left), firstRank(right));
         return byRank != 0 ? byRank : Long.compare(left.firstSequence(), right.firstSequence());
     }
 
@@ -269,7 +269,12 @@ final class PageScan implements ScanVisitor<PageScan> {
 
     /** Returns whether every row with the first rank comes before every row with the second. */
     private boolean precedes(long rank, long other) {
-        return direction * Long.compare(rank, other) < 0;
+        return compareRanks(rank, other) < 0;
+    }
+
+    private int compareRanks(long rank, long other) {
+        if (direction == 0) return 0;
+        return direction > 0 ? Long.compare(rank, other) : Long.compare(other, rank);
     }
 
     private long rank(ChunkReader reader, int row) {

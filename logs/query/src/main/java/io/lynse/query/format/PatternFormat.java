@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
@@ -75,7 +76,7 @@ public record PatternFormat(Pattern regex, List<String> fields, Set<String> nume
         Matcher match = Regexes.matcher(regex, text);
         if (!match.find()) return;
         for (int i = 0; i < fields.size(); i++) {
-            String value = match.group(i + 1);
+            String value = Objects.requireNonNull(match.group(i + 1));
             consumer.accept(
                     fields.get(i), numeric.contains(fields.get(i)) ? Fields.number(value) : value);
         }

@@ -28,7 +28,7 @@ public final class SlowDisk {
             Files.write(source, resource.readAllBytes());
         }
         var disk = new SlowDisk(directory);
-        Shell.run("cc -O2 -shared -fPIC -o " + disk.library + " " + source);
+        Shell.run("cc -std=c23 -O2 -shared -fPIC -o " + disk.library + " " + source);
         return disk;
     }
 

@@ -35,7 +35,7 @@ public final class WallClock {
             Files.write(source, resource.readAllBytes());
         }
         Path library = directory.resolve("wall_clock.so");
-        Shell.run("cc -O2 -shared -fPIC -o " + library + " " + source);
+        Shell.run("cc -std=c23 -O2 -shared -fPIC -o " + library + " " + source);
         return library;
     }
 

@@ -18,8 +18,15 @@ import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.SharedLayouts;
 import io.lynse.tests.processes.SharedServers;
 import io.qdrant.client.grpc.Collections.CollectionConfig;
+import io.qdrant.client.grpc.Collections.CollectionParams;
+import io.qdrant.client.grpc.Collections.CreateCollection;
+import io.qdrant.client.grpc.Collections.Datatype;
+import io.qdrant.client.grpc.Collections.Distance;
+import io.qdrant.client.grpc.Collections.TokenizerType;
 import io.qdrant.client.grpc.Collections.UpdateCollection;
+import io.qdrant.client.grpc.Points.CreateFieldIndexCollection;
 import io.qdrant.client.grpc.Points.Expression;
+import io.qdrant.client.grpc.Points.FieldType;
 import io.qdrant.client.grpc.Points.QueryPoints;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +40,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests the guards of the fields that the messages of Qdrant 1.19 lack. The tests of Qdrant's
+ * Tests the guards of the fields that the messages of Qdrant 1.20 lack. The tests of Qdrant's
  * Python client compare their results.
  */
 @ExtendWith(SharedServers.class)
@@ -67,6 +74,41 @@ class NewerFieldsIT {
                 .isEqualTo(flag(REQUIRE_TENANT_FILTER));
         update.getHnswConfigBuilder().setUnknownFields(flag(UNASSIGNED));
         assertThat(call("Collections/Update", update)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void hintsThatTheMessagesDefineAreNotStored() throws IOException {
+        var create = CreateCollection.newBuilder().setCollectionName("newer-known");
+        create.getVectorsConfigBuilder()
+                .getParamsBuilder()
+                .setSize(2)
+                .setDistance(Distance.Dot)
+                .setDatatype(Datatype.Turbo8);
+        create.getIdTrackerBuilder();
+
+        assertThat(call("Collections/Create", create)).isEqualTo(Status.Code.OK);
+
+        CollectionParams stored = storedConfig("newer-known").getParams();
+        assertThat(stored.hasIdTracker()).isFalse();
+        assertThat(stored.getVectorsConfig().getParams().getDatatype()).isEqualTo(Datatype.Default);
+    }
+
+    @Test
+    void indexSettingsThatWouldChangeResultsAreRefused() throws IOException {
+        create("newer-settings");
+        var index =
+                CreateFieldIndexCollection.newBuilder()
+                        .setCollectionName("newer-settings")
+                        .setFieldName("text")
+                        .setFieldType(FieldType.FieldTypeText);
+        var params = index.getFieldIndexParamsBuilder().getTextIndexParamsBuilder();
+
+        params.setTokenizer(TokenizerType.Code);
+        assertThat(call("Points/CreateFieldIndex", index)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        params.setTokenizer(TokenizerType.Word).setNested("parts");
+        assertThat(call("Points/CreateFieldIndex", index)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        params.clearNested();
+        assertThat(call("Points/CreateFieldIndex", index)).isEqualTo(Status.Code.OK);
     }
 
     @Test

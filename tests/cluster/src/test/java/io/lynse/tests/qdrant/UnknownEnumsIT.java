@@ -30,7 +30,7 @@ import java.io.IOException;
 import java.util.Base64;
 import java.util.Map;
 
-/** Sends and stores enum numbers that the messages of Qdrant 1.19 lack. */
+/** Sends and stores enum numbers that the messages of Qdrant 1.20 lack. */
 @ExtendWith(SharedServers.class)
 class UnknownEnumsIT {
     private static final int TURBO8 = 5;

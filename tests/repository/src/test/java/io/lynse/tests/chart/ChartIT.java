@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.lynse.config.settings.HttpApiSettings;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
@@ -26,6 +23,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,10 +103,8 @@ class ChartIT {
 
     static Stream<Arguments> renderings() {
         return Helm.installed().stream()
-                .flatMap(
-                        helm ->
-                                Helm.valuesFiles().stream()
-                                        .map(values -> Arguments.of(helm, values)));
+                .flatMap(helm ->
+                        Helm.valuesFiles().stream().map(values -> Arguments.of(helm, values)));
     }
 
     static Stream<Path> values() {
@@ -131,7 +129,7 @@ class ChartIT {
             assertThatCode(() -> StrictKubernetes.check(manifest))
                     .as("%s %s", manifest.at("/kind"), Manifests.name(manifest))
                     .doesNotThrowAnyException();
-            assertThat(manifest.at("/metadata/namespace").asText())
+            assertThat(manifest.at("/metadata/namespace").asString())
                     .as(Manifests.name(manifest))
                     .isEqualTo("space");
         }
@@ -169,27 +167,23 @@ class ChartIT {
         }
         Stream.of("PodDisruptionBudget", "NetworkPolicy")
                 .flatMap(chart::ofKind)
-                .forEach(
-                        object ->
-                                assertThat(
-                                                chart.selected(
-                                                        object.at(
-                                                                object.at("/kind")
-                                                                                .asText()
-                                                                                .equals(
-                                                                                        "NetworkPolicy")
-                                                                        ? "/spec/podSelector/matchLabels"
-                                                                        : "/spec/selector/matchLabels")))
-                                        .as(Manifests.name(object))
-                                        .isNotEmpty());
+                .forEach(object ->
+                        assertThat(
+                                        chart.selected(
+                                                object.at(
+                                                        object.at("/kind")
+                                                                        .asString()
+                                                                        .equals("NetworkPolicy")
+                                                                ? "/spec/podSelector/matchLabels"
+                                                                : "/spec/selector/matchLabels")))
+                                .as(Manifests.name(object))
+                                .isNotEmpty());
         for (JsonNode pod : chart.pods()) {
             assertThat(
                             chart.ofKind("PodDisruptionBudget")
-                                    .filter(
-                                            budget ->
-                                                    Manifests.matches(
-                                                            budget.at("/spec/selector/matchLabels"),
-                                                            pod))
+                                    .filter(budget ->
+                                            Manifests.matches(
+                                                    budget.at("/spec/selector/matchLabels"), pod))
                                     .count())
                     .as("disruption budgets per pod: a pod with two can never be evicted")
                     .isLessThan(2);
@@ -202,64 +196,49 @@ class ChartIT {
         Manifests chart = render(values);
         assertThat(chart.ofKind("Service"))
                 .hasSize(2)
-                .allSatisfy(
-                        service -> {
-                            List<JsonNode> pods = chart.selected(service.at("/spec/selector"));
-                            assertThat(pods).as(Manifests.name(service)).isNotEmpty();
-                            service.at("/spec/ports")
-                                    .forEach(
-                                            port ->
-                                                    assertThat(pods)
-                                                            .allSatisfy(
-                                                                    pod ->
-                                                                            assertThat(
-                                                                                            port(
-                                                                                                    pod,
-                                                                                                    port.at(
-                                                                                                                    "/targetPort")
-                                                                                                            .asText()))
-                                                                                    .isPositive()));
-                        });
+                .allSatisfy(service -> {
+                    List<JsonNode> pods = chart.selected(service.at("/spec/selector"));
+                    assertThat(pods).as(Manifests.name(service)).isNotEmpty();
+                    service.at("/spec/ports")
+                            .forEach(port ->
+                                    assertThat(pods)
+                                            .allSatisfy(pod ->
+                                                    assertThat(
+                                                                    port(
+                                                                            pod,
+                                                                            port.at("/targetPort")
+                                                                                    .asString()))
+                                                            .isPositive()));
+                });
         chart.ofKind("Ingress")
-                .forEach(
-                        ingress ->
-                                ingress.findValues("service")
-                                        .forEach(
-                                                backend ->
-                                                        assertThat(
-                                                                        chart.named(
-                                                                                        "Service",
-                                                                                        backend.at(
-                                                                                                        "/name")
-                                                                                                .asText())
-                                                                                .at("/spec/ports")
-                                                                                .findValuesAsText(
-                                                                                        "name"))
-                                                                .contains(
-                                                                        backend.at("/port/name")
-                                                                                .asText())));
+                .forEach(ingress ->
+                        ingress.findValues("service")
+                                .forEach(backend ->
+                                        assertThat(
+                                                        chart.named(
+                                                                        "Service",
+                                                                        backend.at("/name")
+                                                                                .asString())
+                                                                .at("/spec/ports")
+                                                                .findValuesAsString("name"))
+                                                .contains(backend.at("/port/name").asString())));
         chart.ofKind("ServiceMonitor")
-                .forEach(
-                        monitor ->
-                                assertThat(
-                                                chart.ofKind("Service")
-                                                        .filter(
-                                                                service ->
-                                                                        Manifests.matches(
-                                                                                monitor.at(
-                                                                                        "/spec/selector/matchLabels"),
-                                                                                service))
-                                                        .flatMap(
-                                                                service ->
-                                                                        service
-                                                                                .at("/spec/ports")
-                                                                                .findValuesAsText(
-                                                                                        "name")
-                                                                                .stream()))
-                                        .as(Manifests.name(monitor))
-                                        .containsAll(
-                                                monitor.at("/spec/endpoints")
-                                                        .findValuesAsText("port")));
+                .forEach(monitor ->
+                        assertThat(
+                                        chart.ofKind("Service")
+                                                .filter(service ->
+                                                        Manifests.matches(
+                                                                monitor.at(
+                                                                        "/spec/selector/matchLabels"),
+                                                                service))
+                                                .flatMap(service ->
+                                                        service
+                                                                .at("/spec/ports")
+                                                                .findValuesAsString("name")
+                                                                .stream()))
+                                .as(Manifests.name(monitor))
+                                .containsAll(
+                                        monitor.at("/spec/endpoints").findValuesAsString("port")));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -267,17 +246,17 @@ class ChartIT {
     void everyResourceThatPodsReferenceExists(Path values) throws IOException {
         Manifests chart = render(values);
         for (JsonNode pod : chart.pods()) {
-            String account = pod.at("/spec/serviceAccountName").asText();
+            String account = pod.at("/spec/serviceAccountName").asString();
             if (!account.equals("default")) chart.named("ServiceAccount", account);
             pod.findValues("configMap")
-                    .forEach(map -> chart.named("ConfigMap", map.at("/name").asText()));
+                    .forEach(map -> chart.named("ConfigMap", map.at("/name").asString()));
             for (JsonNode reference : pod.findValues("secretKeyRef")) {
-                String name = reference.at("/name").asText();
+                String name = reference.at("/name").asString();
                 // Additional accepted keys are set only during a key rotation, as in the production
                 // values.
                 boolean isOptional = reference.at("/optional").asBoolean();
                 if (name.equals("keys-from-a-vault")) {
-                    assertThat(reference.at("/key").asText())
+                    assertThat(reference.at("/key").asString())
                             .isIn(
                                     isOptional
                                             ? List.of("accepted-client-keys", "accepted-shard-keys")
@@ -286,8 +265,8 @@ class ChartIT {
                     String key =
                             chart.named("Secret", name)
                                     .at("/data")
-                                    .path(reference.at("/key").asText())
-                                    .asText();
+                                    .path(reference.at("/key").asString())
+                                    .asString();
                     assertThat(!key.isEmpty())
                             .isEqualTo(!isOptional || values.endsWith("production.yaml"));
                 }
@@ -296,36 +275,29 @@ class ChartIT {
         for (JsonNode workload : chart.workloads()) {
             var volumes =
                     new TreeSet<>(
-                            workload.at("/spec/template/spec/volumes").findValuesAsText("name"));
+                            workload.at("/spec/template/spec/volumes").findValuesAsString("name"));
             workload.at("/spec/volumeClaimTemplates")
                     .forEach(claim -> volumes.add(Manifests.name(claim)));
             Manifests.containers(workload.at("/spec/template"))
-                    .forEach(
-                            container -> {
-                                assertThat(volumes)
-                                        .containsAll(
-                                                container
-                                                        .at("/volumeMounts")
-                                                        .findValuesAsText("name"));
-                                assertThat(
-                                                container
-                                                        .at("/volumeMounts")
-                                                        .findValuesAsText("mountPath"))
-                                        .as("writable mounts on the read-only root file system")
-                                        .contains("/data", "/tmp");
-                            });
+                    .forEach(container -> {
+                        assertThat(volumes)
+                                .containsAll(
+                                        container.at("/volumeMounts").findValuesAsString("name"));
+                        assertThat(container.at("/volumeMounts").findValuesAsString("mountPath"))
+                                .as("writable mounts on the read-only root file system")
+                                .contains("/data", "/tmp");
+                    });
         }
         chart.ofKind("StatefulSet")
-                .forEach(
-                        set -> {
-                            JsonNode service =
-                                    chart.named("Service", set.at("/spec/serviceName").asText())
-                                            .at("/spec");
-                            assertThat(service.at("/clusterIP").asText()).isEqualTo("None");
-                            assertThat(service.at("/publishNotReadyAddresses").asBoolean())
-                                    .as("members must resolve each other before they are ready")
-                                    .isTrue();
-                        });
+                .forEach(set -> {
+                    JsonNode service =
+                            chart.named("Service", set.at("/spec/serviceName").asString())
+                                    .at("/spec");
+                    assertThat(service.at("/clusterIP").asString()).isEqualTo("None");
+                    assertThat(service.at("/publishNotReadyAddresses").asBoolean())
+                            .as("members must resolve each other before they are ready")
+                            .isTrue();
+                });
     }
 
     @ParameterizedTest(name = "{0}")
@@ -334,31 +306,26 @@ class ChartIT {
         Set<String> open = openPaths();
         for (JsonNode workload : render(values).workloads()) {
             Manifests.containers(workload.at("/spec/template"))
-                    .forEach(
-                            container -> {
-                                for (String probe :
-                                        List.of(
-                                                "startupProbe",
-                                                "livenessProbe",
-                                                "readinessProbe")) {
-                                    JsonNode get = container.at("/" + probe + "/httpGet");
-                                    assertThat(get.at("/path").asText())
-                                            .as(probe)
-                                            .isIn(open)
-                                            .isEqualTo(
-                                                    probe.equals("readinessProbe")
-                                                            ? "/readyz"
-                                                            : "/healthz");
-                                    assertThat(
-                                                    port(
-                                                            workload.at("/spec/template"),
-                                                            get.at("/port").asText()))
-                                            .isEqualTo(
-                                                    Integer.parseInt(
-                                                            variables(container)
-                                                                    .get("LYNSE_PORT")));
-                                }
-                            });
+                    .forEach(container -> {
+                        for (String probe :
+                                List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+                            JsonNode get = container.at("/" + probe + "/httpGet");
+                            assertThat(get.at("/path").asString())
+                                    .as(probe)
+                                    .isIn(open)
+                                    .isEqualTo(
+                                            probe.equals("readinessProbe")
+                                                    ? "/readyz"
+                                                    : "/healthz");
+                            assertThat(
+                                            port(
+                                                    workload.at("/spec/template"),
+                                                    get.at("/port").asString()))
+                                    .isEqualTo(
+                                            Integer.parseInt(
+                                                    variables(container).get("LYNSE_PORT")));
+                        }
+                    });
         }
     }
 
@@ -366,23 +333,22 @@ class ChartIT {
     @MethodSource("shardLayoutValues")
     void everyVariableIsASettingOfItsService(Path values) throws IOException {
         for (JsonNode workload : render(values).workloads()) {
-            boolean isShard = workload.at("/kind").asText().equals("StatefulSet");
+            boolean isShard = workload.at("/kind").asString().equals("StatefulSet");
             Manifests.containers(workload.at("/spec/template"))
-                    .forEach(
-                            container -> {
-                                Set<String> names = variables(container).keySet();
-                                assertThat(names)
-                                        .doesNotHaveDuplicates()
-                                        .filteredOn(name -> name.startsWith("LYNSE_"))
-                                        .isNotEmpty()
-                                        .isSubsetOf(
-                                                isShard
-                                                        ? ProductSettings.ofShards()
-                                                        : ProductSettings.ofCoordinators());
-                                assertThat(names)
-                                        .filteredOn(name -> !name.startsWith("LYNSE_"))
-                                        .isSubsetOf("JDK_JAVA_OPTIONS", "POD_IP", "POD_NAME");
-                            });
+                    .forEach(container -> {
+                        Set<String> names = variables(container).keySet();
+                        assertThat(names)
+                                .doesNotHaveDuplicates()
+                                .filteredOn(name -> name.startsWith("LYNSE_"))
+                                .isNotEmpty()
+                                .isSubsetOf(
+                                        isShard
+                                                ? ProductSettings.ofShards()
+                                                : ProductSettings.ofCoordinators());
+                        assertThat(names)
+                                .filteredOn(name -> !name.startsWith("LYNSE_"))
+                                .isSubsetOf("JDK_JAVA_OPTIONS", "POD_IP", "POD_NAME");
+                    });
         }
     }
 
@@ -437,7 +403,7 @@ class ChartIT {
                         "--set=imageRegistry=registry.example:5000/team/,coordinator.image.tag=a",
                         "--set=shard.image.repository=other.example/shard,shard.image.tag=b");
         assertThat(chart.pods())
-                .extracting(pod -> pod.at("/spec/containers/0/image").asText())
+                .extracting(pod -> pod.at("/spec/containers/0/image").asString())
                 .containsOnly(
                         "registry.example:5000/team/lynse-coordinator:a", "other.example/shard:b");
     }
@@ -464,35 +430,26 @@ class ChartIT {
         ClusterConfig cluster = cluster(chart);
         var pods = new ArrayList<NodeAddress>();
         chart.ofKind("StatefulSet")
-                .forEach(
-                        set ->
-                                IntStream.range(0, set.at("/spec/replicas").asInt())
-                                        .forEach(
-                                                ordinal ->
-                                                        pods.add(
-                                                                new NodeAddress(
-                                                                        Manifests.name(set)
-                                                                                + "-"
-                                                                                + ordinal
-                                                                                + "."
-                                                                                + set.at(
-                                                                                                "/spec/serviceName")
-                                                                                        .asText()
-                                                                                + ".space.svc.cluster.local",
-                                                                        port(
-                                                                                set.at(
-                                                                                        "/spec/template"),
-                                                                                "http")))));
+                .forEach(set ->
+                        IntStream.range(0, set.at("/spec/replicas").asInt())
+                                .forEach(ordinal ->
+                                        pods.add(
+                                                new NodeAddress(
+                                                        Manifests.name(set)
+                                                                + "-"
+                                                                + ordinal
+                                                                + "."
+                                                                + set.at("/spec/serviceName")
+                                                                        .asString()
+                                                                + ".space.svc.cluster.local",
+                                                        port(set.at("/spec/template"), "http")))));
         assertThat(cluster.nodes()).containsExactlyInAnyOrderElementsOf(pods);
         assertThat(pods).containsAll(cluster.owners());
         assertThat(cluster.owners()).hasSize(pods.size() < 3 ? 1 : 3);
         chart.ofKind("StatefulSet")
-                .forEach(
-                        set ->
-                                assertThat(port(set.at("/spec/template"), "grpc"))
-                                        .isEqualTo(
-                                                GrpcPort.of(
-                                                        port(set.at("/spec/template"), "http"))));
+                .forEach(set ->
+                        assertThat(port(set.at("/spec/template"), "grpc"))
+                                .isEqualTo(GrpcPort.of(port(set.at("/spec/template"), "http"))));
     }
 
     /** The upgrade hook adds the listed pods to the cluster and removes all others. */
@@ -508,7 +465,7 @@ class ChartIT {
                         .orElseThrow();
         List<List<String>> commands =
                 hook.at("/spec/containers/0/command/2")
-                        .asText()
+                        .asString()
                         .lines()
                         .filter(line -> line.startsWith("settle "))
                         .map(line -> List.of(line.split(" ")))
@@ -591,11 +548,10 @@ class ChartIT {
         Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
         assertThat(javaOptions(render(defaults)))
                 .hasSize(3)
-                .allSatisfy(
-                        options ->
-                                assertThat(options)
-                                        .containsPattern("-Dlynse.heap-floor-mb=(512|1024) ")
-                                        .doesNotContain("-Xm", "HeapSize", "RAM"));
+                .allSatisfy(options ->
+                        assertThat(options)
+                                .containsPattern("-Dlynse.heap-floor-mb=(512|1024) ")
+                                .doesNotContain("-Xm", "HeapSize", "RAM"));
         assertThat(javaOptions(render(defaults, "--set", "shard.image.tag=0.7.0")))
                 .as("an image that does not size the heap keeps its floor")
                 .filteredOn(options -> options.contains("-XX:MinHeapSize=1024m"))
@@ -627,21 +583,20 @@ class ChartIT {
             after = render(defaults, arguments.toArray(String[]::new));
         }
         before.ofKind("StatefulSet")
-                .forEach(
-                        set -> {
-                            JsonNode later = after.named("StatefulSet", Manifests.name(set));
-                            for (String fixed :
-                                    List.of(
-                                            "serviceName",
-                                            "selector",
-                                            "volumeClaimTemplates",
-                                            "podManagementPolicy",
-                                            "template")) {
-                                assertThat(later.at("/spec/" + fixed))
-                                        .as(fixed)
-                                        .isEqualTo(set.at("/spec/" + fixed));
-                            }
-                        });
+                .forEach(set -> {
+                    JsonNode later = after.named("StatefulSet", Manifests.name(set));
+                    for (String fixed :
+                            List.of(
+                                    "serviceName",
+                                    "selector",
+                                    "volumeClaimTemplates",
+                                    "podManagementPolicy",
+                                    "template")) {
+                        assertThat(later.at("/spec/" + fixed))
+                                .as(fixed)
+                                .isEqualTo(set.at("/spec/" + fixed));
+                    }
+                });
         assertThat(after.named("StatefulSet", "release-lynse-sg0").at("/spec/replicas").asInt())
                 .isEqualTo(3);
         assertThat(
@@ -714,10 +669,10 @@ class ChartIT {
         String text =
                 chart.ofKind("ConfigMap")
                         .map(map -> map.at("/data/cluster.json"))
-                        .filter(JsonNode::isTextual)
+                        .filter(JsonNode::isString)
                         .findFirst()
                         .orElseThrow()
-                        .asText();
+                        .asString();
         return ClusterConfigFile.read(Files.writeString(directory.resolve("cluster.json"), text));
     }
 
@@ -726,13 +681,12 @@ class ChartIT {
         assertThat(secret.has("stringData")).as("the Secret uses stringData").isFalse();
         var entries = new LinkedHashMap<String, String>();
         secret.at("/data")
-                .forEachEntry(
-                        (name, value) ->
-                                entries.put(
-                                        name,
-                                        new String(
-                                                Base64.getDecoder().decode(value.asText()),
-                                                StandardCharsets.UTF_8)));
+                .forEachEntry((name, value) ->
+                        entries.put(
+                                name,
+                                new String(
+                                        Base64.getDecoder().decode(value.asString()),
+                                        StandardCharsets.UTF_8)));
         return entries;
     }
 
@@ -744,7 +698,7 @@ class ChartIT {
                         .orElseThrow();
         return JSON.readTree(line.substring(line.indexOf('[')))
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 
@@ -765,7 +719,7 @@ class ChartIT {
     private static int port(JsonNode pod, String name) {
         return Manifests.containers(pod)
                 .flatMap(container -> container.at("/ports").valueStream())
-                .filter(port -> port.at("/name").asText().equals(name))
+                .filter(port -> port.at("/name").asString().equals(name))
                 .findFirst()
                 .orElseThrow()
                 .at("/containerPort")
@@ -776,20 +730,19 @@ class ChartIT {
         var variables = new LinkedHashMap<String, String>();
         container
                 .at("/env")
-                .forEach(
-                        variable ->
-                                assertThat(
-                                                variables.put(
-                                                        variable.at("/name").asText(),
-                                                        variable.at("/value").asText()))
-                                        .as("%s twice", variable)
-                                        .isNull());
+                .forEach(variable ->
+                        assertThat(
+                                        variables.put(
+                                                variable.at("/name").asString(),
+                                                variable.at("/value").asString()))
+                                .as("%s twice", variable)
+                                .isNull());
         return variables;
     }
 
     private static Set<String> fields(JsonNode object) {
         var names = new TreeSet<String>();
-        object.fieldNames().forEachRemaining(names::add);
+        object.propertyNames().forEach(names::add);
         return names;
     }
 }

@@ -2,9 +2,6 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.lynse.testkit.process.Repository;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +13,8 @@ import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -61,8 +60,7 @@ class ChartReadmeTest {
         return "| value | default | meaning |\n|---|---|---|\n" + String.join("", rows);
     }
 
-    private static void addRows(String prefix, MappingNode mapping, List<String> rows)
-            throws JsonProcessingException {
+    private static void addRows(String prefix, MappingNode mapping, List<String> rows) {
         for (NodeTuple entry : mapping.getValue()) {
             String name = prefix + ((ScalarNode) entry.getKeyNode()).getValue();
             String comment = comment(entry.getKeyNode());

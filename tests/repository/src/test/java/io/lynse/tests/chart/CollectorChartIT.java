@@ -2,12 +2,12 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,20 +31,20 @@ class CollectorChartIT {
         chart.all().forEach(StrictKubernetes::check);
         assertThat(chart.secretEntry(NAME, "keys.txt"))
                 .isEqualTo("collector write " + KEY + " streams=pods\n");
-        assertThat(configuration(chart).at("/exporters/otlp_http/headers/x-index").asText())
+        assertThat(configuration(chart).at("/exporters/otlp_http/headers/x-index").asString())
                 .isEqualTo("pods");
         assertThat(pod(chart).findValues("secretKeyRef"))
-                .extracting(reference -> reference.path("name").asText())
+                .extracting(reference -> reference.path("name").asString())
                 .containsExactly(NAME);
-        assertThat(pod(chart).at("/spec/volumes").findValuesAsText("key"))
+        assertThat(pod(chart).at("/spec/volumes").findValuesAsString("key"))
                 .containsExactly("ca.crt");
         assertThat(chart.named("ClusterRole", "space:" + NAME).path("rules"))
                 .hasToString(
                         "[{'apiGroups':[''],'resources':['pods'],'verbs':['get','list','watch']}]"
                                 .replace('\'', '"'));
         for (JsonNode workload : chart.workloads()) {
-            boolean isShard = workload.findValuesAsText("name").contains("shard");
-            assertThat(workload.findValuesAsText("secretName").contains(NAME))
+            boolean isShard = workload.findValuesAsString("name").contains("shard");
+            assertThat(workload.findValuesAsString("secretName").contains(NAME))
                     .as("%s accepts the key", Manifests.name(workload))
                     .isEqualTo(!isShard);
         }
@@ -53,8 +53,8 @@ class CollectorChartIT {
     @Test
     void theCollectorSkipsItsOwnLogs() throws IOException {
         Manifests chart = render(KEYS);
-        String container = pod(chart).at("/spec/containers/0/name").asText();
-        assertThat(configuration(chart).at("/receivers/file_log/exclude/0").asText())
+        String container = pod(chart).at("/spec/containers/0/name").asString();
+        assertThat(configuration(chart).at("/receivers/file_log/exclude/0").asString())
                 .isEqualTo("/var/log/pods/*/" + container + "/*.log");
     }
 
@@ -78,11 +78,11 @@ class CollectorChartIT {
     void ownSettingsOverrideTheChartsAndRestartTheCollector() throws IOException {
         Manifests chart = render(KEYS + ",collector.config.receivers.file_log.start_at=end");
         assertThat(pod(chart).at("/spec/containers/0/args"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly(
                         "--config=/etc/collector/config.yaml",
                         "--config=/etc/collector/overrides.yaml");
-        assertThat(chart.named("ConfigMap", NAME).at("/data/overrides.yaml").asText())
+        assertThat(chart.named("ConfigMap", NAME).at("/data/overrides.yaml").asString())
                 .contains("start_at: end");
         assertThat(pod(chart).path("metadata")).isNotEqualTo(pod(render(KEYS)).path("metadata"));
     }
@@ -106,7 +106,7 @@ class CollectorChartIT {
     }
 
     private static JsonNode configuration(Manifests chart) {
-        String text = chart.named("ConfigMap", NAME).at("/data/config.yaml").asText();
+        String text = chart.named("ConfigMap", NAME).at("/data/config.yaml").asString();
         return Manifests.parse(text).all().getFirst();
     }
 

@@ -2,7 +2,7 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 import java.io.File;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class ContainerScript {
         List<String> command =
                 Stream.of("command", "args")
                         .flatMap(field -> container.path(field).valueStream())
-                        .map(JsonNode::asText)
+                        .map(JsonNode::asString)
                         .toList();
         assertThat(command).as("the container's command").isNotEmpty();
         Path output = directory.resolve("output");

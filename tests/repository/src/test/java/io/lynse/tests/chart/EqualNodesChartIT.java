@@ -2,8 +2,6 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import io.lynse.config.settings.ClusterBlock;
 import io.lynse.config.yaml.NodeConfig;
 import io.lynse.model.cluster.HostRole;
@@ -12,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,10 +35,10 @@ class EqualNodesChartIT {
         Manifests chart = render();
         assertThat(chart.workloads()).containsExactly(statefulSet(chart));
         assertThat(statefulSet(chart).at("/spec/replicas").asInt()).isEqualTo(5);
-        assertThat(statefulSet(chart).at("/spec/podManagementPolicy").asText())
+        assertThat(statefulSet(chart).at("/spec/podManagementPolicy").asString())
                 .isEqualTo("Parallel");
         assertThat(chart.pods())
-                .extracting(pod -> pod.at("/spec/containers/0/image").asText())
+                .extracting(pod -> pod.at("/spec/containers/0/image").asString())
                 .as("the nodes and the test pod")
                 .hasSize(2)
                 .allMatch(image -> image.startsWith("lynse-node:"));
@@ -84,10 +84,10 @@ class EqualNodesChartIT {
                                 .valueStream()
                                 .collect(
                                         Collectors.toMap(
-                                                variable -> variable.at("/name").asText(),
+                                                variable -> variable.at("/name").asString(),
                                                 variable ->
                                                         variable.at("/valueFrom/secretKeyRef/key")
-                                                                .asText())))
+                                                                .asString())))
                 .containsEntry("LYNSE_API_KEY", "client-key")
                 .containsEntry("LYNSE_SHARD_API_KEY", "shard-key");
         assertThat(ChartIT.variables(container))
@@ -101,13 +101,11 @@ class EqualNodesChartIT {
         JsonNode monitor = chart.named("ServiceMonitor", "release-lynse-node");
         assertThat(chart.ofKind("ServiceMonitor")).hasSize(1);
         assertThat(chart.ofKind("Service"))
-                .filteredOn(
-                        service ->
-                                Manifests.matches(
-                                        monitor.at("/spec/selector/matchLabels"), service))
+                .filteredOn(service ->
+                        Manifests.matches(monitor.at("/spec/selector/matchLabels"), service))
                 .extracting(Manifests::name)
                 .containsExactly("release-lynse-nodes");
-        assertThat(monitor.at("/spec/endpoints/0/authorization/credentials/key").asText())
+        assertThat(monitor.at("/spec/endpoints/0/authorization/credentials/key").asString())
                 .isEqualTo("client-key");
     }
 

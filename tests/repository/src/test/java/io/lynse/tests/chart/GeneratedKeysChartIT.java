@@ -41,7 +41,7 @@ class GeneratedKeysChartIT {
             assertThat(keys(chart)).doesNotHaveDuplicates().allMatch(key -> key.length() == 48);
             assertThat(chart.secretEntry(COLLECTOR, "keys.txt"))
                     .isEqualTo("collector write " + keys(chart).getLast() + " streams=pods\n");
-            assertThat(chart.pods()).allMatch(pod -> pod.findValuesAsText("name").contains(KEYS));
+            assertThat(chart.pods()).allMatch(pod -> pod.findValuesAsString("name").contains(KEYS));
         }
     }
 

@@ -2,11 +2,11 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 
@@ -26,7 +26,7 @@ class LogPortsChartIT {
         for (JsonNode manifest : chart.all()) StrictKubernetes.check(manifest);
         for (JsonNode workload : chart.workloads()) {
             JsonNode container = workload.at("/spec/template/spec/containers/0");
-            if (container.at("/name").asText().equals("shard")) {
+            if (container.at("/name").asString().equals("shard")) {
                 assertThat(container.toString())
                         .doesNotContainIgnoringCase("syslog", "otlp", "destinations");
                 continue;
@@ -36,26 +36,25 @@ class LogPortsChartIT {
                     .containsEntry("LYNSE_SYSLOG_UDP", "0.0.0.0:5514")
                     .containsEntry("LYNSE_SYSLOG_TCP", "0.0.0.0:5514")
                     .doesNotContainKeys("LYNSE_SYSLOG_TLS_LISTEN", "LYNSE_QDRANT_HTTP_PORT");
-            assertThat(container.at("/ports").findValuesAsText("name"))
+            assertThat(container.at("/ports").findValuesAsString("name"))
                     .contains("otlp-grpc", "syslog-udp", "syslog-tcp");
-            assertThat(container.at("/envFrom/0/secretRef/name").asText())
+            assertThat(container.at("/envFrom/0/secretRef/name").asString())
                     .isEqualTo("destinations");
         }
-        assertThat(chart.named("Service", "release-lynse").findValuesAsText("targetPort"))
+        assertThat(chart.named("Service", "release-lynse").findValuesAsString("targetPort"))
                 .containsExactlyInAnyOrder("http", "otlp-grpc");
         JsonNode service = chart.named("Service", "release-lynse-syslog");
-        assertThat(service.findValuesAsText("protocol")).containsExactlyInAnyOrder("TCP", "UDP");
-        assertThat(service.findValuesAsText("targetPort"))
+        assertThat(service.findValuesAsString("protocol")).containsExactlyInAnyOrder("TCP", "UDP");
+        assertThat(service.findValuesAsString("targetPort"))
                 .as("an upgrade with Helm 3 keeps only one name for a container port's number")
                 .containsExactly("5514", "5514");
-        assertThat(service.at("/spec/externalTrafficPolicy").asText()).isEqualTo("Local");
+        assertThat(service.at("/spec/externalTrafficPolicy").asString()).isEqualTo("Local");
         assertThat(chart.ofKind("NetworkPolicy"))
-                .filteredOn(policy -> policy.findValuesAsText("port").contains("5514"))
+                .filteredOn(policy -> policy.findValuesAsString("port").contains("5514"))
                 .singleElement()
-                .satisfies(
-                        policy ->
-                                assertThat(policy.findValuesAsText("cidr"))
-                                        .containsExactly("10.20.0.0/16"));
+                .satisfies(policy ->
+                        assertThat(policy.findValuesAsString("cidr"))
+                                .containsExactly("10.20.0.0/16"));
     }
 
     @Test
@@ -63,7 +62,7 @@ class LogPortsChartIT {
         assertThat(
                         render("layout=equal-nodes")
                                 .named("StatefulSet", "release-lynse-node")
-                                .findValuesAsText("fieldPath"))
+                                .findValuesAsString("fieldPath"))
                 .contains("metadata.labels['topology.kubernetes.io/zone']");
     }
 

@@ -1,11 +1,11 @@
 package io.lynse.tests.chart;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,38 +29,36 @@ record Manifests(List<JsonNode> all) {
     }
 
     Stream<JsonNode> ofKind(String kind) {
-        return all.stream().filter(manifest -> manifest.at("/kind").asText().equals(kind));
+        return all.stream().filter(manifest -> manifest.at("/kind").asString().equals(kind));
     }
 
     JsonNode named(String kind, String name) {
         return ofKind(kind)
                 .filter(manifest -> name(manifest).equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        "there is no "
-                                                + kind
-                                                + " "
-                                                + name
-                                                + " among "
-                                                + all.stream()
-                                                        .map(
-                                                                each ->
-                                                                        each.at("/kind").asText()
-                                                                                + " "
-                                                                                + name(each))
-                                                        .toList()));
+                .orElseThrow(() ->
+                        new AssertionError(
+                                "there is no "
+                                        + kind
+                                        + " "
+                                        + name
+                                        + " among "
+                                        + all.stream()
+                                                .map(each ->
+                                                        each.at("/kind").asString()
+                                                                + " "
+                                                                + name(each))
+                                                .toList()));
     }
 
     /** Returns the decoded value of an entry of a Secret. */
     String secretEntry(String secret, String entry) {
-        String encoded = named("Secret", secret).path("data").required(entry).asText();
+        String encoded = named("Secret", secret).path("data").required(entry).asString();
         return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     }
 
     static String name(JsonNode manifest) {
-        return manifest.at("/metadata/name").asText();
+        return manifest.at("/metadata/name").asString();
     }
 
     /** Returns the StatefulSets and the Deployment. */
@@ -94,12 +92,11 @@ record Manifests(List<JsonNode> all) {
         return matchLabels.isObject()
                 && !matchLabels.isEmpty()
                 && matchLabels.properties().stream()
-                        .allMatch(
-                                label ->
-                                        label.getValue()
-                                                .equals(
-                                                        labelled.at("/metadata/labels")
-                                                                .get(label.getKey())));
+                        .allMatch(label ->
+                                label.getValue()
+                                        .equals(
+                                                labelled.at("/metadata/labels")
+                                                        .get(label.getKey())));
     }
 
     static Stream<JsonNode> containers(JsonNode pod) {

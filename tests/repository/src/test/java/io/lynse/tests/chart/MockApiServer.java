@@ -2,8 +2,9 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -111,15 +112,14 @@ final class MockApiServer implements AutoCloseable {
     private static String resourceList(String groupVersion, String... kinds) throws IOException {
         var resources =
                 Stream.of(kinds)
-                        .map(
-                                kind ->
-                                        Map.of(
-                                                "name",
-                                                kind.toLowerCase(Locale.ROOT) + "s",
-                                                "kind",
-                                                kind,
-                                                "namespaced",
-                                                !kind.startsWith("Cluster")));
+                        .map(kind ->
+                                Map.of(
+                                        "name",
+                                        kind.toLowerCase(Locale.ROOT) + "s",
+                                        "kind",
+                                        kind,
+                                        "namespaced",
+                                        !kind.startsWith("Cluster")));
         return new ObjectMapper()
                 .writeValueAsString(
                         Map.of(

@@ -2,13 +2,13 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.IOException;
 import java.util.List;
@@ -249,49 +249,43 @@ class NetworkPolicyIT {
             Manifests chart, String direction, Endpoint selected, Endpoint other, int port) {
         List<JsonNode> policies =
                 chart.ofKind("NetworkPolicy")
-                        .filter(
-                                policy ->
-                                        "space".equals(selected.namespace())
-                                                && Manifests.matches(
-                                                        policy.at("/spec/podSelector/matchLabels"),
-                                                        selected.pod()))
-                        .filter(
-                                policy ->
-                                        policy.at("/spec/policyTypes")
-                                                .valueStream()
-                                                .anyMatch(type -> type.asText().equals(direction)))
+                        .filter(policy ->
+                                "space".equals(selected.namespace())
+                                        && Manifests.matches(
+                                                policy.at("/spec/podSelector/matchLabels"),
+                                                selected.pod()))
+                        .filter(policy ->
+                                policy.at("/spec/policyTypes")
+                                        .valueStream()
+                                        .anyMatch(type -> type.asString().equals(direction)))
                         .toList();
         boolean isIngress = direction.equals("Ingress");
         return policies.isEmpty()
                 || policies.stream()
-                        .flatMap(
-                                policy ->
-                                        policy.at(isIngress ? "/spec/ingress" : "/spec/egress")
-                                                .valueStream())
-                        .filter(
-                                rule ->
-                                        rule.at("/ports")
-                                                .valueStream()
-                                                .anyMatch(each -> each.at("/port").asInt() == port))
+                        .flatMap(policy ->
+                                policy.at(isIngress ? "/spec/ingress" : "/spec/egress")
+                                        .valueStream())
+                        .filter(rule ->
+                                rule.at("/ports")
+                                        .valueStream()
+                                        .anyMatch(each -> each.at("/port").asInt() == port))
                         .map(rule -> rule.at(isIngress ? "/from" : "/to"))
-                        .anyMatch(
-                                peers ->
-                                        peers.isEmpty()
-                                                || peers.valueStream()
-                                                        .anyMatch(
-                                                                peer -> peerMatches(peer, other)));
+                        .anyMatch(peers ->
+                                peers.isEmpty()
+                                        || peers.valueStream()
+                                                .anyMatch(peer -> peerMatches(peer, other)));
     }
 
     private static boolean peerMatches(JsonNode peer, Endpoint endpoint) {
         if (peer.has("ipBlock")) {
-            return peer.at("/ipBlock/cidr").asText().equals(endpoint.addresses());
+            return peer.at("/ipBlock/cidr").asString().equals(endpoint.addresses());
         }
         if (endpoint.namespace() == null) return false;
         boolean isInNamespace =
                 peer.has("namespaceSelector")
                         ? peer.at("/namespaceSelector/matchLabels")
                                 .path("kubernetes.io/metadata.name")
-                                .asText()
+                                .asString()
                                 .equals(endpoint.namespace())
                         : endpoint.namespace().equals("space");
         return isInNamespace

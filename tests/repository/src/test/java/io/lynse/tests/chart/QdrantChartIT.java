@@ -2,10 +2,10 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 
@@ -27,7 +27,7 @@ class QdrantChartIT {
         for (JsonNode manifest : chart.all()) StrictKubernetes.check(manifest);
         for (JsonNode workload : chart.workloads()) {
             JsonNode container = workload.at("/spec/template/spec/containers/0");
-            if (container.at("/name").asText().equals("shard")) {
+            if (container.at("/name").asString().equals("shard")) {
                 assertThat(container.toString()).doesNotContainIgnoringCase("qdrant");
                 continue;
             }
@@ -37,17 +37,16 @@ class QdrantChartIT {
                     .containsEntry(
                             "LYNSE_QDRANT_CORS_ORIGINS", "https://a.example,http://b.example:3000")
                     .containsEntry("LYNSE_QDRANT_DATABASE", "qdrant");
-            assertThat(container.at("/ports").findValuesAsText("containerPort"))
+            assertThat(container.at("/ports").findValuesAsString("containerPort"))
                     .contains("6333", "7000");
         }
-        assertThat(chart.named("Service", "release-lynse").findValuesAsText("targetPort"))
+        assertThat(chart.named("Service", "release-lynse").findValuesAsString("targetPort"))
                 .containsExactlyInAnyOrder("http", "qdrant-http", "qdrant-grpc");
         assertThat(chart.ofKind("NetworkPolicy"))
-                .filteredOn(policy -> policy.findValuesAsText("port").contains("6333"))
+                .filteredOn(policy -> policy.findValuesAsString("port").contains("6333"))
                 .singleElement()
-                .satisfies(
-                        policy ->
-                                assertThat(policy.at("/spec/ingress/0").findValuesAsText("port"))
-                                        .contains("6333", "7000"));
+                .satisfies(policy ->
+                        assertThat(policy.at("/spec/ingress/0").findValuesAsString("port"))
+                                .contains("6333", "7000"));
     }
 }

@@ -2,11 +2,6 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.lynse.testkit.process.Programs;
 import io.lynse.testkit.process.Repository;
 
@@ -14,6 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,18 +91,12 @@ class ReleaseLabelIT {
     void serviceMonitorsSetTheLabel() throws IOException {
         assertThat(Helm.installed().getLast().render(PRODUCTION).ofKind("ServiceMonitor"))
                 .hasSize(2)
-                .allSatisfy(
-                        monitor ->
-                                assertThat(
-                                                monitor.at("/spec/endpoints/0/relabelings")
-                                                        .valueStream())
-                                        .filteredOn(
-                                                rule ->
-                                                        rule.path("targetLabel")
-                                                                .asText()
-                                                                .equals("release"))
-                                        .extracting(rule -> rule.path("replacement").asText())
-                                        .containsExactly(OWN_RELEASE));
+                .allSatisfy(monitor ->
+                        assertThat(monitor.at("/spec/endpoints/0/relabelings").valueStream())
+                                .filteredOn(rule ->
+                                        rule.path("targetLabel").asString().equals("release"))
+                                .extracting(rule -> rule.path("replacement").asString())
+                                .containsExactly(OWN_RELEASE));
     }
 
     @Test
@@ -110,7 +104,7 @@ class ReleaseLabelIT {
         assertThat(
                         readYaml(Repository.root().resolve("docker/prometheus.yml"))
                                 .findParents("targets"))
-                .extracting(targets -> targets.at("/labels/release").asText())
+                .extracting(targets -> targets.at("/labels/release").asString())
                 .containsExactly("compose", "compose");
     }
 
@@ -119,20 +113,14 @@ class ReleaseLabelIT {
     void everyDashboardQuerySelectsOneRelease(String file) throws IOException {
         JsonNode dashboard =
                 new ObjectMapper().readTree(Files.readString(MONITORING.resolve(file)));
-        assertThat(dashboard.at("/templating/list").findValuesAsText("name")).contains("release");
-        assertThat(dashboard.findValuesAsText("expr"))
+        assertThat(dashboard.at("/templating/list").findValuesAsString("name")).contains("release");
+        assertThat(dashboard.findValuesAsString("expr"))
                 .isNotEmpty()
-                .allSatisfy(
-                        query ->
-                                assertThat(
-                                                SELECTOR.matcher(query)
-                                                        .results()
-                                                        .map(MatchResult::group))
-                                        .as(query)
-                                        .isNotEmpty()
-                                        .allMatch(
-                                                selector ->
-                                                        selector.contains("release=\"$release\"")));
+                .allSatisfy(query ->
+                        assertThat(SELECTOR.matcher(query).results().map(MatchResult::group))
+                                .as(query)
+                                .isNotEmpty()
+                                .allMatch(selector -> selector.contains("release=\"$release\"")));
     }
 
     /**
@@ -157,7 +145,7 @@ class ReleaseLabelIT {
         for (JsonNode item : originals) {
             for (String release : releases) {
                 String labelled =
-                        item.path(field).asText().replace("{", "{release=\"" + release + "\",");
+                        item.path(field).asString().replace("{", "{release=\"" + release + "\",");
                 items.add(((ObjectNode) item).deepCopy().put(field, labelled));
             }
         }

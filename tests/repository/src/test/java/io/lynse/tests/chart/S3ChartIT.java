@@ -2,10 +2,10 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.util.List;
@@ -34,8 +34,8 @@ class S3ChartIT {
                     .containsEntry("LYNSE_STORAGE_S3_BUCKET", "logs")
                     .containsEntry("LYNSE_STORAGE_S3_ENDPOINT", endpoint);
             assertThat(container.at("/env").findValues("secretKeyRef"))
-                    .filteredOn(secret -> secret.at("/name").asText().equals("keys"))
-                    .extracting(secret -> secret.at("/key").asText())
+                    .filteredOn(secret -> secret.at("/name").asString().equals("keys"))
+                    .extracting(secret -> secret.at("/key").asString())
                     .contains("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
         }
         List<JsonNode> policies = chart.ofKind("NetworkPolicy").toList();

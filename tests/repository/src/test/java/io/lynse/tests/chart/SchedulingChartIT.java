@@ -2,13 +2,13 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,8 +56,8 @@ class SchedulingChartIT {
     void nodesReceiveTheNameOfTheirMachine(String layout) throws IOException {
         for (JsonNode set : render(layout).ofKind("StatefulSet").toList()) {
             assertThat(set.findPath("env"))
-                    .filteredOn(variable -> variable.at("/name").asText().equals("LYNSE_MACHINE"))
-                    .extracting(variable -> variable.at("/valueFrom/fieldRef/fieldPath").asText())
+                    .filteredOn(variable -> variable.at("/name").asString().equals("LYNSE_MACHINE"))
+                    .extracting(variable -> variable.at("/valueFrom/fieldRef/fieldPath").asString())
                     .containsExactly("spec.nodeName");
         }
     }
@@ -71,7 +71,7 @@ class SchedulingChartIT {
     })
     void coordinatorsRollWithoutASpareMachine(String values, String unavailable)
             throws IOException {
-        assertThat(coordinators(render(values)).findValuesAsText("maxUnavailable"))
+        assertThat(coordinators(render(values)).findValuesAsString("maxUnavailable"))
                 .containsExactly(unavailable);
     }
 
@@ -80,7 +80,7 @@ class SchedulingChartIT {
     void hardAntiAffinityIgnoresOldCoordinatorsIfSupported(String version, String label)
             throws IOException {
         Manifests chart = render("coordinator.antiAffinity=hard", "--kube-version", version);
-        assertThat(coordinators(chart).findPath(REQUIRED).at("/0/matchLabelKeys/0").asText())
+        assertThat(coordinators(chart).findPath(REQUIRED).at("/0/matchLabelKeys/0").asString())
                 .isEqualTo(label);
     }
 
@@ -113,9 +113,9 @@ class SchedulingChartIT {
                         .toList();
         assertThat(hooks).hasSize(2);
         for (JsonNode hook : hooks) {
-            assertThat(hook.at("/spec/tolerations/0/key").asText()).isEqualTo("reserved");
-            assertThat(hook.at("/spec/nodeSelector/pool").asText()).isEqualTo("front");
-            assertThat(hook.at("/metadata/annotations/mesh").asText()).isEqualTo("none");
+            assertThat(hook.at("/spec/tolerations/0/key").asString()).isEqualTo("reserved");
+            assertThat(hook.at("/spec/nodeSelector/pool").asString()).isEqualTo("front");
+            assertThat(hook.at("/metadata/annotations/mesh").asString()).isEqualTo("none");
         }
     }
 
@@ -137,8 +137,8 @@ class SchedulingChartIT {
                         "extraVolumeMounts[0].name=store",
                         "extraVolumeMounts[0].mountPath=/store");
         JsonNode pod = first(render(values), kind).at("/spec/template/spec");
-        assertThat(pod.at("/volumes").findValuesAsText("claimName")).containsExactly("shared");
-        assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("mountPath"))
+        assertThat(pod.at("/volumes").findValuesAsString("claimName")).containsExactly("shared");
+        assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
                 .contains("/store", "/data");
         assertThat(ChartIT.variables(pod.at("/containers/0")))
                 .containsEntry("LYNSE_STORAGE_OBJECT_STORE_DIR", "/store");
@@ -148,8 +148,7 @@ class SchedulingChartIT {
     @ValueSource(strings = {"layout=shards", "layout=equal-nodes"})
     void openShiftAssignsTheUserAndGroups(String layout) throws IOException {
         for (JsonNode pod : render(layout + ",openShift=true").pods()) {
-            assertThat(pod.at("/spec/securityContext").fieldNames())
-                    .toIterable()
+            assertThat(pod.at("/spec/securityContext").propertyNames())
                     .containsExactlyInAnyOrder(
                             "runAsNonRoot", "fsGroupChangePolicy", "seccompProfile");
         }
@@ -158,13 +157,14 @@ class SchedulingChartIT {
     private static void assertSpreads(JsonNode set, List<String> owners) {
         assertThat(set.findValues("podAffinityTerm"))
                 .filteredOn(term -> namedPods(term).equals(owners))
-                .extracting(term -> term.at("/topologyKey").asText())
+                .extracting(term -> term.at("/topologyKey").asString())
                 .containsExactly(MACHINE, ZONE);
         JsonNode spread = set.findPath("topologySpreadConstraints");
         assertThat(namedPods(spread)).isEqualTo(owners);
-        assertThat(spread.findValuesAsText("topologyKey")).containsExactly(MACHINE);
+        assertThat(spread.findValuesAsString("topologyKey")).containsExactly(MACHINE);
         // Two owners whose volumes are on one machine must stay schedulable.
-        assertThat(spread.findValuesAsText("whenUnsatisfiable")).containsExactly("ScheduleAnyway");
+        assertThat(spread.findValuesAsString("whenUnsatisfiable"))
+                .containsExactly("ScheduleAnyway");
         assertThat(namedPods(set.findPath(REQUIRED))).isEmpty();
     }
 
@@ -172,7 +172,7 @@ class SchedulingChartIT {
         return rule.findPath("matchExpressions")
                 .at("/0/values")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 

@@ -2,14 +2,14 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ class SecurityChartIT {
             assertThat(sourceOf(pod, "LYNSE_TLS_AUTHORITY")).isEqualTo("certificate/ca.crt");
             assertThat(ChartIT.variables(pod.at("/containers/0")))
                     .containsEntry("LYNSE_TLS_REQUIRE_NODE_CERTIFICATES", "true");
-            assertThat(pod.findValuesAsText("scheme")).containsExactly("HTTPS", "HTTPS", "HTTPS");
+            assertThat(pod.findValuesAsString("scheme")).containsExactly("HTTPS", "HTTPS", "HTTPS");
             assertThat(pod.findValues("subPath")).as("subPath prevents updates").isEmpty();
         }
         for (JsonNode manifest : chart.all()) {
@@ -74,8 +74,10 @@ class SecurityChartIT {
 
         String name = "release-lynse-monitor";
         JsonNode data = chart.named("Secret", name).path("data");
-        assertThat(Base64.getDecoder().decode(data.path("key").asText())).asString().isEqualTo(key);
-        assertThat(Base64.getDecoder().decode(data.path("keys.txt").asText()))
+        assertThat(Base64.getDecoder().decode(data.path("key").asString()))
+                .asString()
+                .isEqualTo(key);
+        assertThat(Base64.getDecoder().decode(data.path("keys.txt").asString()))
                 .asString()
                 .isEqualTo("prometheus monitor " + key + "\n");
         assertThat(scrapeCredentials(chart)).containsOnly(name + "/key");
@@ -141,8 +143,8 @@ class SecurityChartIT {
                 assertThat(pod.toString()).doesNotContain("shared-files", "LYNSE_SNAPSHOT_ROOT");
             } else {
                 JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", root);
-                JsonNode volume = find(pod.at("/volumes"), "name", mount.at("/name").asText());
-                assertThat(volume.at("/persistentVolumeClaim/claimName").asText())
+                JsonNode volume = find(pod.at("/volumes"), "name", mount.at("/name").asString());
+                assertThat(volume.at("/persistentVolumeClaim/claimName").asString())
                         .isEqualTo("shared-files");
             }
         }
@@ -154,22 +156,22 @@ class SecurityChartIT {
         Manifests chart = secured(layout);
         assertThat(chart.ofKind("Pod").toList())
                 .isNotEmpty()
-                .allSatisfy(
-                        pod -> {
-                            assertThat(ChartIT.variables(pod.at("/spec/containers/0")))
-                                    .containsEntry("URL", "https://" + SERVICE_HOST + ":7637");
-                            assertThat(pod.at("/spec/volumes").findValuesAsText("key"))
-                                    .containsExactly("ca.crt");
-                            assertThat(pod.at("/spec/containers/0/command/2").asText())
-                                    .contains("--ca-certificate /etc/lynse-tls/ca.crt");
-                        });
+                .allSatisfy(pod -> {
+                    assertThat(ChartIT.variables(pod.at("/spec/containers/0")))
+                            .containsEntry("URL", "https://" + SERVICE_HOST + ":7637");
+                    assertThat(pod.at("/spec/volumes").findValuesAsString("key"))
+                            .containsExactly("ca.crt");
+                    assertThat(pod.at("/spec/containers/0/command/2").asString())
+                            .contains("--ca-certificate /etc/lynse-tls/ca.crt");
+                });
         List<JsonNode> monitors = chart.ofKind("ServiceMonitor").toList();
         assertThat(monitors).isNotEmpty();
         for (JsonNode monitor : monitors) {
             JsonNode endpoint = monitor.at("/spec/endpoints/0");
-            assertThat(endpoint.at("/scheme").asText()).isEqualTo("https");
-            assertThat(endpoint.at("/tlsConfig/serverName").asText()).isEqualTo(SERVICE_HOST);
-            assertThat(endpoint.at("/tlsConfig/ca/secret/name").asText()).isEqualTo("certificate");
+            assertThat(endpoint.at("/scheme").asString()).isEqualTo("https");
+            assertThat(endpoint.at("/tlsConfig/serverName").asString()).isEqualTo(SERVICE_HOST);
+            assertThat(endpoint.at("/tlsConfig/ca/secret/name").asString())
+                    .isEqualTo("certificate");
         }
     }
 
@@ -193,8 +195,8 @@ class SecurityChartIT {
             JsonNode sources =
                     find(workload.at("/spec/template/spec/volumes"), "name", "tls")
                             .at("/projected/sources");
-            assertThat(sources.at("/0/secret/name").asText()).isEqualTo("certificate");
-            assertThat(sources.get(0).findValuesAsText("path"))
+            assertThat(sources.at("/0/secret/name").asString()).isEqualTo("certificate");
+            assertThat(sources.get(0).findValuesAsString("path"))
                     .containsExactly("tls.crt", "tls.key");
             assertThat(sources.get(1)).hasToString(bundle.replace('\'', '"'));
         }
@@ -204,10 +206,9 @@ class SecurityChartIT {
                 .containsOnly("[" + bundle.replace('\'', '"') + "]");
         assertThat(
                         chart.ofKind("ServiceMonitor")
-                                .map(
-                                        monitor ->
-                                                monitor.at("/spec/endpoints/0/tlsConfig/ca/" + kind)
-                                                        .toString()))
+                                .map(monitor ->
+                                        monitor.at("/spec/endpoints/0/tlsConfig/ca/" + kind)
+                                                .toString()))
                 .containsOnly("{\"name\":\"trust\",\"key\":\"all.pem\"}");
         chart.all().forEach(StrictKubernetes::check);
     }
@@ -305,8 +306,8 @@ class SecurityChartIT {
                             .at("/projected/sources/0/" + kind);
             JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "name", "endpoint-ca");
             String file =
-                    mount.at("/mountPath").asText() + "/" + source.at("/items/0/path").asText();
-            assertThat(source.at("/name").asText()).isEqualTo("trust");
+                    mount.at("/mountPath").asString() + "/" + source.at("/items/0/path").asString();
+            assertThat(source.at("/name").asString()).isEqualTo("trust");
             assertThat(ChartIT.variables(pod.at("/containers/0")))
                     .containsEntry("LYNSE_STORAGE_S3_CA_BUNDLE", file)
                     .containsEntry("LYNSE_EMBEDDINGS_CA_BUNDLE", file);
@@ -319,26 +320,26 @@ class SecurityChartIT {
         Path file = Path.of(ChartIT.variables(pod.at("/containers/0")).getOrDefault(variable, ""));
         JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", file.getParent());
         JsonNode secret =
-                find(pod.at("/volumes"), "name", mount.at("/name").asText()).at("/secret");
+                find(pod.at("/volumes"), "name", mount.at("/name").asString()).at("/secret");
         JsonNode item = find(secret.at("/items"), "path", file.getFileName());
-        return secret.at("/secretName").asText() + "/" + item.at("/key").asText();
+        return secret.at("/secretName").asString() + "/" + item.at("/key").asString();
     }
 
     private static boolean isShard(JsonNode pod) {
-        return pod.at("/containers/0/name").asText().equals("shard");
+        return pod.at("/containers/0/name").asString().equals("shard");
     }
 
     /** Returns SECRET/ENTRY for the key of each ServiceMonitor. */
     private static List<String> scrapeCredentials(Manifests chart) {
         return chart.ofKind("ServiceMonitor")
                 .map(monitor -> monitor.at("/spec/endpoints/0/authorization/credentials"))
-                .map(source -> source.path("name").asText() + "/" + source.path("key").asText())
+                .map(source -> source.path("name").asString() + "/" + source.path("key").asString())
                 .toList();
     }
 
     private static JsonNode find(JsonNode array, String field, @Nullable Object value) {
         return array.valueStream()
-                .filter(element -> element.path(field).asText().equals(String.valueOf(value)))
+                .filter(element -> element.path(field).asString().equals(String.valueOf(value)))
                 .findFirst()
                 .orElseThrow(
                         () -> new AssertionError("no " + field + " " + value + " in " + array));

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,29 +26,28 @@ class ComposeFileTest {
     void exactlyOneServiceBuildsEachImage() throws IOException {
         Map<String, List<JsonNode>> servicesByImage =
                 lynseServices().stream()
-                        .collect(groupingBy(service -> service.path("image").asText()));
+                        .collect(groupingBy(service -> service.path("image").asString()));
         assertThat(servicesByImage)
                 .hasSize(3)
-                .allSatisfy(
-                        (image, services) ->
-                                assertThat(services)
-                                        .as(image)
-                                        .filteredOn(service -> service.has("build"))
-                                        .hasSize(1));
+                .allSatisfy((image, services) ->
+                        assertThat(services)
+                                .as(image)
+                                .filteredOn(service -> service.has("build"))
+                                .hasSize(1));
     }
 
     @Test
     void shardNodesReportOneMachine() throws IOException {
         assertThat(lynseServices())
-                .filteredOn(service -> service.path("image").asText().startsWith("lynse-shard"))
-                .extracting(service -> service.at("/environment/LYNSE_MACHINE").asText())
+                .filteredOn(service -> service.path("image").asString().startsWith("lynse-shard"))
+                .extracting(service -> service.at("/environment/LYNSE_MACHINE").asString())
                 .containsOnly("docker-host");
     }
 
     @Test
     void locallyBuiltImagesAreNeverPulled() throws IOException {
         assertThat(lynseServices())
-                .extracting(service -> service.path("pull_policy").asText())
+                .extracting(service -> service.path("pull_policy").asString())
                 .containsOnly("never");
     }
 
@@ -56,7 +55,7 @@ class ComposeFileTest {
     void theDefaultBuildNeedsNoJarsFromTheHost() throws IOException {
         assertThat(lynseServices())
                 .filteredOn(service -> service.has("build"))
-                .extracting(service -> service.at("/build/args/PREBUILT_JARS").asText())
+                .extracting(service -> service.at("/build/args/PREBUILT_JARS").asString())
                 .containsOnly("${PREBUILT_JARS:-}");
         assertThat(Files.readAllLines(Repository.root().resolve("docker/Dockerfile")))
                 .contains("ARG PREBUILT_JARS=")
@@ -84,7 +83,7 @@ class ComposeFileTest {
         return service.has("secrets")
                 || service.path("volumes")
                         .valueStream()
-                        .anyMatch(volume -> volume.asText().startsWith("."));
+                        .anyMatch(volume -> volume.asString().startsWith("."));
     }
 
     private static JsonNode services(String file) throws IOException {
@@ -95,7 +94,7 @@ class ComposeFileTest {
     private static List<JsonNode> lynseServices() throws IOException {
         return services("docker-compose.yml")
                 .valueStream()
-                .filter(service -> service.path("image").asText().startsWith("lynse-"))
+                .filter(service -> service.path("image").asString().startsWith("lynse-"))
                 .toList();
     }
 }

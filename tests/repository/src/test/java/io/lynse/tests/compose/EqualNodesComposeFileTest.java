@@ -2,15 +2,15 @@ package io.lynse.tests.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.lynse.config.settings.ClusterBlock;
 import io.lynse.config.yaml.NodeConfig;
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,22 +55,21 @@ class EqualNodesComposeFileTest {
     @Test
     void nodesStartTogetherWithSeparateVolumesAndNoPublishedPort() {
         for (String node : NODES) {
-            assertThat(service(node).path("depends_on").fieldNames())
-                    .toIterable()
+            assertThat(service(node).path("depends_on").propertyNames())
                     .as(node)
                     .containsExactly("settings");
             assertThat(service(node).has("ports")).as(node).isFalse();
-            assertThat(service(node).at("/volumes/0").asText()).isEqualTo(node + ":/data");
+            assertThat(service(node).at("/volumes/0").asString()).isEqualTo(node + ":/data");
         }
     }
 
     @Test
     void oneServiceBuildsTheImageFromFilesInTheBuildContext() throws IOException {
         assertThat(NODES)
-                .extracting(node -> service(node).at("/build/args/SERVICE").asText())
+                .extracting(node -> service(node).at("/build/args/SERVICE").asString())
                 .containsExactlyInAnyOrder("lynse-node", "", "");
         assertThat(NODES)
-                .extracting(node -> service(node).at("/pull_policy").asText())
+                .extracting(node -> service(node).at("/pull_policy").asString())
                 .containsOnly("never");
         assertThat(Files.readAllLines(ROOT.resolve(".dockerignore")))
                 .contains("!lynse-node/target/lynse-node-app.jar", "!bin/jvm.options");
@@ -79,10 +78,10 @@ class EqualNodesComposeFileTest {
     @Test
     void nginxForwardsToEveryNodeWithoutBuffering() throws IOException {
         JsonNode nginx = service("nginx");
-        String mount = nginx.at("/volumes/0").asText();
+        String mount = nginx.at("/volumes/0").asString();
         String settings = Files.readString(ROOT.resolve(mount.substring(0, mount.indexOf(':'))));
         assertThat(settings).contains("proxy_buffering off;");
-        assertThat(nginx.at("/ports/0").asText()).startsWith("127.0.0.1:");
+        assertThat(nginx.at("/ports/0").asString()).startsWith("127.0.0.1:");
         for (String node : NODES) {
             assertThat(settings)
                     .contains(
@@ -98,16 +97,16 @@ class EqualNodesComposeFileTest {
     void nodesUseTheS3ServerWithItsCredentials() {
         JsonNode s3 = service("s3");
         assertThat(s3.has("ports")).isFalse();
-        assertThat(s3.path("command").valueStream().map(JsonNode::asText))
+        assertThat(s3.path("command").valueStream().map(JsonNode::asString))
                 .contains("-s3.port=8333", "-master.telemetry=false");
         for (String node : NODES) {
             assertThat(config(node).flagDefaults())
                     .containsKey("storage_s3_bucket")
                     .containsEntry("storage_s3_endpoint", "http://s3:8333")
                     .containsEntry("storage_s3_force_path_style", "true");
-            assertThat(service(node).at("/environment/AWS_SECRET_ACCESS_KEY").asText())
+            assertThat(service(node).at("/environment/AWS_SECRET_ACCESS_KEY").asString())
                     .isNotEmpty()
-                    .isEqualTo(s3.at("/environment/AWS_SECRET_ACCESS_KEY").asText());
+                    .isEqualTo(s3.at("/environment/AWS_SECRET_ACCESS_KEY").asString());
         }
     }
 
@@ -119,9 +118,9 @@ class EqualNodesComposeFileTest {
         var environment = new HashMap<String, String>();
         service(node)
                 .path("environment")
-                .forEachEntry((name, value) -> environment.put(name, value.asText()));
+                .forEachEntry((name, value) -> environment.put(name, value.asString()));
         return NodeConfig.read(
-                ROOT.resolve(compose.at("/secrets/config.yaml/file").asText()),
+                ROOT.resolve(compose.at("/secrets/config.yaml/file").asString()),
                 List.of(),
                 environment,
                 ROOT);

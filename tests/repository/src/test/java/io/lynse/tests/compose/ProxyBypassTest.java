@@ -2,15 +2,15 @@ package io.lynse.tests.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
 import java.net.URI;
@@ -60,7 +60,7 @@ class ProxyBypassTest {
         JsonNode variables =
                 new ObjectMapper().valueToTree(compose).at("/services/" + service + "/environment");
 
-        assertThat(variables.path(listVariable).asText().split(",", -1))
-                .contains(URI.create(variables.path(urlVariable).asText()).getHost());
+        assertThat(variables.path(listVariable).asString().split(",", -1))
+                .contains(URI.create(variables.path(urlVariable).asString()).getHost());
     }
 }

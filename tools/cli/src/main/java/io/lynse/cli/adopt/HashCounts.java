@@ -91,6 +91,7 @@ final class HashCounts implements AutoCloseable {
         table.setAtIndex(JAVA_LONG, slot + 2, state);
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
     private void grow() {
         MemorySegment old = table;
         try (Arena _ = arena) {

@@ -104,7 +104,7 @@ class BootstrapIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.6.3, downloaded", "3.8.7, installed", "3.10.0, installed"})
+    @CsvSource({"3.6.3, downloaded", "3.9.11, downloaded", "3.10.0, installed"})
     void anInstalledMavenIsUsedUnlessItIsTooOld(String version, String used) throws Exception {
         script(path.resolve("mvn"), "echo installed Apache Maven " + version);
 

@@ -970,7 +970,7 @@ class LauncherIT {
         Files.delete(jar(SHARD));
         RunResult without = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(without.code).isEqualTo(1);
-        assertThat(without.err).contains("install Maven 3.8 or newer");
+        assertThat(without.err).contains("install Maven 3.10 or newer");
         script(path.resolve("mvn"), "echo compile error >&2; exit 1");
         RunResult failed = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(failed.code).isEqualTo(1);

@@ -133,15 +133,14 @@ final class CodeIndexFile {
                 key.lists() == null
                         ? null
                         : new InvertedLists(key.lists(), key.metric(), source, norms, checkpoint);
-        file.write(
-                bytes -> {
-                    var out = new CodeOutput(bytes);
-                    out.writeInt(source.dimension());
-                    out.writeInts(docs.encode());
-                    out.writeFloats(scanNorms);
-                    if (lists != null) lists.write(out);
-                    RowCodes.write(key, source, slots(lists, docs), out, checkpoint);
-                });
+        file.write(bytes -> {
+            var out = new CodeOutput(bytes);
+            out.writeInt(source.dimension());
+            out.writeInts(docs.encode());
+            out.writeFloats(scanNorms);
+            if (lists != null) lists.write(out);
+            RowCodes.write(key, source, slots(lists, docs), out, checkpoint);
+        });
         file.fsync();
     }
 
@@ -157,6 +156,7 @@ final class CodeIndexFile {
      * @return empty if the segment cannot have the index
      */
     Optional<CodeIndex> map() throws IOException {
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         CodeIndex index = null;
         try {

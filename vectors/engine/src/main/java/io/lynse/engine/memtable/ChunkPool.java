@@ -37,6 +37,7 @@ public final class ChunkPool implements AutoCloseable {
             unused = Math.min(unused, free.size());
             if (idle != null) return idle;
         }
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         return new Chunk(arena.allocate(CHUNK_BYTES, ALIGNMENT), arena);
     }

@@ -66,7 +66,10 @@ final class LabelReplacement implements StepSource {
         for (Matcher reference = REFERENCE.matcher(template);
                 reference.find();
                 at = reference.end()) {
-            String value = resolve(reference.group(reference.group(1) != null ? 1 : 2), match);
+            String value =
+                    resolve(
+                            Objects.requireNonNullElse(reference.group(1), reference.group(2)),
+                            match);
             QueryWork.allocate(QueryBudget.sizeOf(value));
             text.append(template, at, reference.start()).append(value);
         }

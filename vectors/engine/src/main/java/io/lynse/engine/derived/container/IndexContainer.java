@@ -209,13 +209,13 @@ public final class IndexContainer implements AutoCloseable {
     private synchronized void remap() throws IOException {
         if (offsets.isEmpty()) return;
         try (FileChannel channel = FileChannel.open(path)) {
+            @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
             Arena arena = Arena.ofShared();
             MemorySegment file = channel.map(FileChannel.MapMode.READ_ONLY, 0, end, arena);
-            offsets.forEach(
-                    (section, offset) ->
-                            section.bind(
-                                    file.asSlice(offset, section.fileBytes())
-                                            .asSlice(SectionHeader.BYTES)));
+            offsets.forEach((section, offset) ->
+                    section.bind(
+                            file.asSlice(offset, section.fileBytes())
+                                    .asSlice(SectionHeader.BYTES)));
             unmap();
             mapping = arena;
         }

@@ -233,6 +233,7 @@ final class GraphLoader {
         log.atWarn()
                 .addKeyValue("file", file.name())
                 .log("the disk cannot take a graph file; the next start computes it again");
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         Runnable free =
                 () -> {
@@ -253,6 +254,7 @@ final class GraphLoader {
     }
 
     private SegmentGraph map() throws IOException {
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         try {
             SidecarGraphFile.Contents contents = decode(file.map(arena));

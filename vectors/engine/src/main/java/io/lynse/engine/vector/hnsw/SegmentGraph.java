@@ -207,6 +207,7 @@ public final class SegmentGraph {
             onFreed.run();
             return;
         }
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         Runnable free =
                 () -> {

@@ -83,6 +83,7 @@ final class QuantizedVectors implements AutoCloseable {
      * @throws CancellationException if {@code stop} returns true
      */
     static QuantizedVectors of(SegmentVectors vectors, BooleanSupplier cancelled) {
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         var arena = Arena.ofShared();
         try {
             var quantized = new QuantizedVectors(arena, vectors.rows(), sampledMean(vectors));
@@ -98,6 +99,7 @@ final class QuantizedVectors implements AutoCloseable {
             throws IOException {
         var mean = new float[dimension];
         in.readFloats(mean, 0, dimension);
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         var arena = Arena.ofShared();
         try {
             var quantized = new QuantizedVectors(arena, rows, mean);

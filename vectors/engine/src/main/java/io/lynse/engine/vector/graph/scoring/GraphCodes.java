@@ -106,6 +106,7 @@ public final class GraphCodes implements AutoCloseable {
     public static GraphCodes of(
             FloatVectorValues vectors, Metric metric, int threads, IORunnable checkAborted)
             throws IOException {
+        @SuppressWarnings("MustBeClosedChecker") // the arena outlives this method
         Arena arena = Arena.ofShared();
         try {
             int rows = vectors.size();
