@@ -443,17 +443,14 @@ class ApiIT {
                         "FLAT-L2-POLARVEC3", "polarvec_two_pass",
                         "FLAT-L2-POLARVEC8", "flat_mmap",
                         "FLAT-L2-SQ8", "flat_mmap")
-                .forEach(
-                        (mode, path) -> {
-                            server.params(
-                                    "/build_index", "{" + C + ",\"index_mode\":\"" + mode + "\"}");
-                            JsonNode search =
-                                    server.params(
-                                            "/search_profile", "{" + C + ",\"vector\":[1,0]}");
-                            assertThat(search.get("profile").get("index_path").asString())
-                                    .as(mode)
-                                    .isEqualTo(path);
-                        });
+                .forEach((mode, path) -> {
+                    server.params("/build_index", "{" + C + ",\"index_mode\":\"" + mode + "\"}");
+                    JsonNode search =
+                            server.params("/search_profile", "{" + C + ",\"vector\":[1,0]}");
+                    assertThat(search.get("profile").get("index_path").asString())
+                            .as(mode)
+                            .isEqualTo(path);
+                });
     }
 
     /** In the in-memory service, a condition is the name of a field that a row must have. */

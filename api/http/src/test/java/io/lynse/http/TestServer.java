@@ -95,12 +95,11 @@ public final class TestServer implements AutoCloseable {
         properties.putAll(settings);
         SpringApplication application = HttpApi.application(App.class, properties);
         application.addPrimarySources(List.of(protocols));
-        application.addInitializers(
-                starting -> {
-                    starting.getBeanFactory().registerSingleton("backend", backend);
-                    starting.getBeanFactory().registerSingleton("face", serviceInfo);
-                    if (logs != null) starting.getBeanFactory().registerSingleton("logs", logs);
-                });
+        application.addInitializers(starting -> {
+            starting.getBeanFactory().registerSingleton("backend", backend);
+            starting.getBeanFactory().registerSingleton("face", serviceInfo);
+            if (logs != null) starting.getBeanFactory().registerSingleton("logs", logs);
+        });
         context = application.run();
         base =
                 URI.create(

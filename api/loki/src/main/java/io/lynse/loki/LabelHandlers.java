@@ -120,10 +120,8 @@ final class LabelHandlers {
                         /* measuresBytes= */ false);
         var labels = new ArrayList<Object>();
         stats.valuesByLabel()
-                .forEach(
-                        (name, count) ->
-                                labels.add(
-                                        LokiResponses.object("label", name, "cardinality", count)));
+                .forEach((name, count) ->
+                        labels.add(LokiResponses.object("label", name, "cardinality", count)));
         LokiResponses.send(response, Map.of("detectedLabels", labels));
     }
 

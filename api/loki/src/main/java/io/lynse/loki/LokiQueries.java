@@ -62,14 +62,13 @@ final class LokiQueries {
                         direction,
                         request.intervalNanos());
         QueryOutcome outcome =
-                gate.runQueued(
-                        deadline ->
-                                sampler.run(
-                                        (from, to, pageLimit, page) ->
-                                                logQl.entries(
-                                                        query, from, to, pageLimit, direction, page,
-                                                        deadline),
-                                        sink));
+                gate.runQueued(deadline ->
+                        sampler.run(
+                                (from, to, pageLimit, page) ->
+                                        logQl.entries(
+                                                query, from, to, pageLimit, direction, page,
+                                                deadline),
+                                sink));
         request.statistics().count(outcome.scanned(), entries.size());
         return entries;
     }
@@ -118,31 +117,29 @@ final class LokiQueries {
             List<String> labels,
             QueryBuilder commands) {
         var rows = new RowBuffer(request.memory(), "Narrow the selector or the time range.");
-        gate.runQueued(
-                deadline ->
-                        logQl.aggregate(
-                                query,
-                                labels,
-                                commands,
-                                range.startNanos(),
-                                range.endNanos(),
-                                rows,
-                                deadline));
+        gate.runQueued(deadline ->
+                logQl.aggregate(
+                        query,
+                        labels,
+                        commands,
+                        range.startNanos(),
+                        range.endNanos(),
+                        rows,
+                        deadline));
         return rows.rows();
     }
 
     LabelStats labelStats(
             LokiRequest request, LokiRequest.Range range, String query, boolean measuresBytes) {
         LabelStats stats =
-                gate.runQueued(
-                        deadline ->
-                                logQl.labelStats(
-                                        query,
-                                        measuresBytes,
-                                        range.startNanos(),
-                                        range.endNanos(),
-                                        request.memory()::countHeap,
-                                        deadline));
+                gate.runQueued(deadline ->
+                        logQl.labelStats(
+                                query,
+                                measuresBytes,
+                                range.startNanos(),
+                                range.endNanos(),
+                                request.memory()::countHeap,
+                                deadline));
         gate.countScanned(stats.scanned());
         for (String name : stats.valuesByLabel().keySet())
             request.memory().countHeap(ENTRY_BYTES + 2L * name.length());

@@ -102,11 +102,8 @@ final class PatternHandler {
         var times = (List<?>) requireNonNull(row.get("times"));
         var counts = (List<?>) requireNonNull(row.get("counts"));
         return IntStream.range(0, times.size())
-                .mapToObj(
-                        i ->
-                                List.of(
-                                        ((Instant) times.get(i)).getEpochSecond(),
-                                        (Long) counts.get(i)))
+                .mapToObj(i ->
+                        List.of(((Instant) times.get(i)).getEpochSecond(), (Long) counts.get(i)))
                 .toList();
     }
 }

@@ -83,13 +83,12 @@ final class VolumeHandlers {
     void volume(HttpServletRequest http, HttpServletResponse response) throws IOException {
         var result =
                 largest(LokiRequest.of(http), 0).stream()
-                        .map(
-                                volume ->
-                                        LokiResponses.object(
-                                                "metric",
-                                                volume.labels(),
-                                                "value",
-                                                volume.points().getFirst()))
+                        .map(volume ->
+                                LokiResponses.object(
+                                        "metric",
+                                        volume.labels(),
+                                        "value",
+                                        volume.points().getFirst()))
                         .toList();
         LokiResponses.sendData(response, LokiResponses.result("vector", result));
     }
@@ -102,13 +101,9 @@ final class VolumeHandlers {
         LokiRequest request = LokiRequest.of(http);
         var result =
                 largest(request, request.stepSeconds()).stream()
-                        .map(
-                                volume ->
-                                        LokiResponses.object(
-                                                "metric",
-                                                volume.labels(),
-                                                "values",
-                                                volume.points()))
+                        .map(volume ->
+                                LokiResponses.object(
+                                        "metric", volume.labels(), "values", volume.points()))
                         .toList();
         LokiResponses.sendData(response, LokiResponses.result("matrix", result));
     }

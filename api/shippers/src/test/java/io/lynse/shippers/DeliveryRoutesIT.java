@@ -100,10 +100,9 @@ class DeliveryRoutesIT {
         int count = 300;
         List<String> records =
                 IntStream.range(0, count)
-                        .mapToObj(
-                                n ->
-                                        "{\"date\":%d.000001,\"log\":\"n=%d }{ %s\"}"
-                                                .formatted(1_700_000_000 + n, n, "x".repeat(8000)))
+                        .mapToObj(n ->
+                                "{\"date\":%d.000001,\"log\":\"n=%d }{ %s\"}"
+                                        .formatted(1_700_000_000 + n, n, "x".repeat(8000)))
                         .toList();
         String batch =
                 switch (format) {
@@ -208,15 +207,14 @@ class DeliveryRoutesIT {
 
     @Test
     void aRequestWhoseEventsAreAllRefusedFails() {
-        BODIES.forEach(
-                (path, template) -> {
-                    var response = post(path, template.replace("%s", TOO_LONG));
-                    if (path.equals("/_bulk")) {
-                        assertThat(body(response).get("errors").asBoolean()).isTrue();
-                    } else {
-                        assertThat(response.statusCode()).as(path).isEqualTo(400);
-                    }
-                });
+        BODIES.forEach((path, template) -> {
+            var response = post(path, template.replace("%s", TOO_LONG));
+            if (path.equals("/_bulk")) {
+                assertThat(body(response).get("errors").asBoolean()).isTrue();
+            } else {
+                assertThat(response.statusCode()).as(path).isEqualTo(400);
+            }
+        });
         var response = post(ITEMS, "[{\"host\":\"h\"},{\"event\":\"\"}]");
         assertThat(response.headers().firstValue("X-Lynse-Refused")).hasValue("2");
         assertThat(body(response).at("/error/code").asString()).isEqualTo("VALIDATION_ERROR");

@@ -328,10 +328,9 @@ class RunningQueriesIT {
         hang("heavy");
         var hanging = server.streams.onRequest;
         server.streams.onRequest =
-                hanging.andThen(
-                        _ -> {
-                            throw QueryBudget.exceeded("1 byte");
-                        });
+                hanging.andThen(_ -> {
+                    throw QueryBudget.exceeded("1 byte");
+                });
         var response = sendLater("heavy", QUERY);
         String id = awaitDescribedQuery().get("id").asString();
         awaitAge(10);
@@ -409,11 +408,10 @@ class RunningQueriesIT {
     @Test
     void theQuotaOfRequestsSparesHealthChecks() {
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () -> {
-                            send("slow", "GET", "/api/v1/indexes", "");
-                            assertOverQuota(send("slow", "GET", "/api/v1/indexes", ""));
-                        });
+                .untilAsserted(() -> {
+                    send("slow", "GET", "/api/v1/indexes", "");
+                    assertOverQuota(send("slow", "GET", "/api/v1/indexes", ""));
+                });
 
         assertThat(send("slow", "GET", "/healthz", "").statusCode()).isEqualTo(200);
     }

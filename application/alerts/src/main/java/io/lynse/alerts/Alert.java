@@ -98,13 +98,12 @@ public record Alert(
     static String fingerprint(Map<String, String> labels) {
         var text = new StringBuilder();
         new TreeMap<>(labels)
-                .forEach(
-                        (name, label) ->
-                                text.append(name)
-                                        .append('=')
-                                        .append(label.length())
-                                        .append(':')
-                                        .append(label));
+                .forEach((name, label) ->
+                        text.append(name)
+                                .append('=')
+                                .append(label.length())
+                                .append(':')
+                                .append(label));
         return AlertText.hash(text.toString());
     }
 }

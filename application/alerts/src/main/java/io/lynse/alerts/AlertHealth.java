@@ -25,21 +25,20 @@ record AlertHealth(long failingRules, Map<String, String> deliveryErrors) {
                                     + (failingRules == 1
                                             ? " alert rule fails"
                                             : " alert rules fail")));
-        deliveryErrors.forEach(
-                (destination, reason) ->
-                        problems.add(
-                                HealthProblem.of(
-                                        HealthCode.ALERT_DELIVERY_FAILED,
-                                        HealthProblem.Level.WARNING,
-                                        destination,
-                                        List.of(),
-                                        "The leader cannot deliver alerts to the "
-                                                + destination
-                                                + ": "
-                                                + reason,
-                                        "Check the receiver and --alerts-"
-                                                + destination
-                                                + "-url. The leader retries the notifications")));
+        deliveryErrors.forEach((destination, reason) ->
+                problems.add(
+                        HealthProblem.of(
+                                HealthCode.ALERT_DELIVERY_FAILED,
+                                HealthProblem.Level.WARNING,
+                                destination,
+                                List.of(),
+                                "The leader cannot deliver alerts to the "
+                                        + destination
+                                        + ": "
+                                        + reason,
+                                "Check the receiver and --alerts-"
+                                        + destination
+                                        + "-url. The leader retries the notifications")));
         return problems;
     }
 

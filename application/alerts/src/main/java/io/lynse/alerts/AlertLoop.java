@@ -122,10 +122,9 @@ public final class AlertLoop implements AutoCloseable {
             runners.values().forEach(runner -> runner.reportErrors(errors));
             health = new AlertHealth(failingRules(), errors);
             synchronize(role, refreshes);
-            rules.forEach(
-                    (name, saved) -> {
-                        if (saved.rule().enabled()) addRunner(name);
-                    });
+            rules.forEach((name, saved) -> {
+                if (saved.rule().enabled()) addRunner(name);
+            });
 
         } else if (refreshes) {
             synchronize(role, true);

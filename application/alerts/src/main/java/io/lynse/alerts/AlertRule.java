@@ -137,20 +137,19 @@ public record AlertRule(
             String field, Map<String, String> entries, int entriesMax, int charsMin, int charsMax) {
         if (entries.size() > entriesMax)
             throw invalid(field, "must have at most " + entriesMax + " entries");
-        entries.forEach(
-                (key, value) -> {
-                    if (!key.matches("[A-Za-z_]\\w{0,63}"))
-                        throw invalid(
-                                field,
-                                "must have names of 1 to 64 ASCII letters, digits or '_' that do"
-                                        + " not start with a digit, but one is '"
-                                        + AlertText.abridge(key, 80)
-                                        + "'");
-                    if (value.length() < charsMin || value.length() > charsMax)
-                        throw invalid(
-                                field + "." + key,
-                                "must have " + charsMin + " to " + charsMax + " characters");
-                });
+        entries.forEach((key, value) -> {
+            if (!key.matches("[A-Za-z_]\\w{0,63}"))
+                throw invalid(
+                        field,
+                        "must have names of 1 to 64 ASCII letters, digits or '_' that do"
+                                + " not start with a digit, but one is '"
+                                + AlertText.abridge(key, 80)
+                                + "'");
+            if (value.length() < charsMin || value.length() > charsMax)
+                throw invalid(
+                        field + "." + key,
+                        "must have " + charsMin + " to " + charsMax + " characters");
+        });
         return Collections.unmodifiableMap(new TreeMap<>(entries));
     }
 

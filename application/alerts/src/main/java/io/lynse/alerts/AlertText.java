@@ -32,12 +32,9 @@ final class AlertText {
         return abridge(
                 PLACEHOLDER
                         .matcher(template)
-                        .replaceAll(
-                                found ->
-                                        Matcher.quoteReplacement(
-                                                abridge(
-                                                        field(fields, found.group(1).strip()),
-                                                        charsMax))),
+                        .replaceAll(found ->
+                                Matcher.quoteReplacement(
+                                        abridge(field(fields, found.group(1).strip()), charsMax))),
                 charsMax);
     }
 

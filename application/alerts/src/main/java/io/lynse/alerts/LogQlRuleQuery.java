@@ -75,16 +75,14 @@ final class LogQlRuleQuery extends RuleQuery {
     @SuppressWarnings("UnusedException") // the message has the cause
     private static Map<String, AlertTemplate> parse(String field, Map<String, String> texts) {
         var templates = new HashMap<String, AlertTemplate>();
-        texts.forEach(
-                (name, text) -> {
-                    try {
-                        templates.put(name, new AlertTemplate(text));
-                    } catch (IllegalArgumentException invalid) {
-                        throw AlertRule.invalid(
-                                field + "." + name,
-                                "is not a valid template: " + invalid.getMessage());
-                    }
-                });
+        texts.forEach((name, text) -> {
+            try {
+                templates.put(name, new AlertTemplate(text));
+            } catch (IllegalArgumentException invalid) {
+                throw AlertRule.invalid(
+                        field + "." + name, "is not a valid template: " + invalid.getMessage());
+            }
+        });
         return templates;
     }
 
@@ -178,16 +176,15 @@ final class LogQlRuleQuery extends RuleQuery {
     private static Map<String, String> render(
             Map<String, AlertTemplate> templates, AlertTemplate.Input input, Deadline deadline) {
         var texts = new HashMap<String, String>();
-        templates.forEach(
-                (name, template) -> {
-                    long mark = QueryWork.mark();
-                    texts.put(name, template.render(input));
-                    QueryWork.releaseTo(mark);
-                    // A template that was stopped returns an error text, which must not be sent.
-                    QueryWork.checkRunning();
-                    if (deadline.control().isCancelled()) throw QueryBudget.cancelled();
-                    if (deadline.passed()) throw QueryBudget.timeout();
-                });
+        templates.forEach((name, template) -> {
+            long mark = QueryWork.mark();
+            texts.put(name, template.render(input));
+            QueryWork.releaseTo(mark);
+            // A template that was stopped returns an error text, which must not be sent.
+            QueryWork.checkRunning();
+            if (deadline.control().isCancelled()) throw QueryBudget.cancelled();
+            if (deadline.passed()) throw QueryBudget.timeout();
+        });
         return texts;
     }
 

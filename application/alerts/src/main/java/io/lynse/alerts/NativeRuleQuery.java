@@ -185,12 +185,11 @@ final class NativeRuleQuery extends RuleQuery {
     private Map<String, String> labels(Map<String, Object> row) {
         var labels = new HashMap<>(rule.labels());
         labels.put(Alert.NAME_LABEL, rule.name());
-        columnsByLabel.forEach(
-                (label, column) -> {
-                    // Alertmanager treats an empty label as absent.
-                    String text = AlertText.field(row, column);
-                    if (!text.isEmpty()) labels.put(label, AlertText.labelValue(text));
-                });
+        columnsByLabel.forEach((label, column) -> {
+            // Alertmanager treats an empty label as absent.
+            String text = AlertText.field(row, column);
+            if (!text.isEmpty()) labels.put(label, AlertText.labelValue(text));
+        });
         return labels;
     }
 

@@ -27,12 +27,11 @@ final class NotificationJson {
                 switch (kind) {
                     case ALERTMANAGER ->
                             batch.stream()
-                                    .map(
-                                            each ->
-                                                    alert(
-                                                            each,
-                                                            time(nowMillis + VALIDITY.toMillis()),
-                                                            nowMillis))
+                                    .map(each ->
+                                            alert(
+                                                    each,
+                                                    time(nowMillis + VALIDITY.toMillis()),
+                                                    nowMillis))
                                     .toList();
                     case WEBHOOK -> webhook(batch, nowMillis);
                 };

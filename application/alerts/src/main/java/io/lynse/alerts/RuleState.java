@@ -114,11 +114,9 @@ record RuleState(
         if (aheadOfClock(context.nowMillis())) {
             List<Alert> rewound =
                     alerts.stream()
-                            .map(
-                                    alert ->
-                                            alert.withPhase(
-                                                    alert.firing(),
-                                                    Math.min(alert.sinceMillis(), latest)))
+                            .map(alert ->
+                                    alert.withPhase(
+                                            alert.firing(), Math.min(alert.sinceMillis(), latest)))
                             .toList();
             long cursor = latest - rule().intervalMillis();
             String summary =

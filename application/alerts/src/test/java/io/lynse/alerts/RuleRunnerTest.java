@@ -540,16 +540,13 @@ class RuleRunnerTest {
 
     private List<Alert> matches(long endMillis) {
         return hostsByEnd.apply(endMillis / 1000).stream()
-                .map(
-                        host ->
-                                new Alert(
-                                        Map.of("host", host),
-                                        summary.isEmpty()
-                                                ? Map.of()
-                                                : Map.of(Alert.SUMMARY, summary),
-                                        Long.toString(endMillis),
-                                        false,
-                                        endMillis))
+                .map(host ->
+                        new Alert(
+                                Map.of("host", host),
+                                summary.isEmpty() ? Map.of() : Map.of(Alert.SUMMARY, summary),
+                                Long.toString(endMillis),
+                                false,
+                                endMillis))
                 .toList();
     }
 

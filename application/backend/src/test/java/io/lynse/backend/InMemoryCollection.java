@@ -135,11 +135,10 @@ final class InMemoryCollection {
             ids.toList().stream()
                     .filter(rows::containsKey)
                     .findFirst()
-                    .ifPresent(
-                            id -> {
-                                throw InMemoryDatabases.invalid(
-                                        "ids", "external id " + id + " already exists");
-                            });
+                    .ifPresent(id -> {
+                        throw InMemoryDatabases.invalid(
+                                "ids", "external id " + id + " already exists");
+                    });
         }
         info =
                 new CollectionInfo(
@@ -177,17 +176,16 @@ final class InMemoryCollection {
 
     void setDeleted(Ids ids, boolean deleted) {
         ids.toList()
-                .forEach(
-                        id ->
-                                rows.computeIfPresent(
-                                        id,
-                                        (_, row) ->
-                                                new Row(
-                                                        id,
-                                                        row.vector(),
-                                                        row.fields(),
-                                                        deleted,
-                                                        row.stamp())));
+                .forEach(id ->
+                        rows.computeIfPresent(
+                                id,
+                                (_, row) ->
+                                        new Row(
+                                                id,
+                                                row.vector(),
+                                                row.fields(),
+                                                deleted,
+                                                row.stamp())));
     }
 
     long compact() {
@@ -203,12 +201,10 @@ final class InMemoryCollection {
                 switch (selection) {
                     case RowSelection.ById(Ids ids) ->
                             ids.toList().stream()
-                                    .map(
-                                            id ->
-                                                    rows.containsKey(id)
-                                                            ? rows.get(id)
-                                                            : rows.get(
-                                                                    InMemoryDatabases.missing(id)))
+                                    .map(id ->
+                                            rows.containsKey(id)
+                                                    ? rows.get(id)
+                                                    : rows.get(InMemoryDatabases.missing(id)))
                                     .toList();
                     case RowSelection.Head(int n) -> all.subList(0, Math.min(n, all.size()));
                     case RowSelection.Tail(int n) ->
@@ -224,12 +220,10 @@ final class InMemoryCollection {
         RowCursor after = request.after();
         List<Row> following =
                 inScope(request.scope())
-                        .filter(
-                                row ->
-                                        after == null
-                                                || new RowCursor(row.stamp(), row.id())
-                                                                .compareTo(after)
-                                                        > 0)
+                        .filter(row ->
+                                after == null
+                                        || new RowCursor(row.stamp(), row.id()).compareTo(after)
+                                                > 0)
                         .toList();
         List<Row> page = following.subList(0, Math.min(request.limit(), following.size()));
         return new RowPage(
@@ -415,10 +409,8 @@ final class InMemoryCollection {
     private static float occurrences(Row row, TextQuery query) {
         return (float)
                 row.fields().toMap().entrySet().stream()
-                        .filter(
-                                field ->
-                                        query.fields().isEmpty()
-                                                || query.fields().contains(field.getKey()))
+                        .filter(field ->
+                                query.fields().isEmpty() || query.fields().contains(field.getKey()))
                         .flatMap(
                                 field -> Stream.of(String.valueOf(field.getValue()).split(" ", -1)))
                         .filter(query.text()::equals)
@@ -433,27 +425,23 @@ final class InMemoryCollection {
         Condition where = scope.where();
         return rows.values().stream()
                 .filter(row -> where == null || has(row, where))
-                .filter(
-                        row ->
-                                switch (scope.tombstones()) {
-                                    case INCLUDE -> true;
-                                    case EXCLUDE -> !row.deleted();
-                                    case ONLY -> row.deleted();
-                                });
+                .filter(row ->
+                        switch (scope.tombstones()) {
+                            case INCLUDE -> true;
+                            case EXCLUDE -> !row.deleted();
+                            case ONLY -> row.deleted();
+                        });
     }
 
     private static Hits best(Stream<Scored> scored, Metric metric, Query.Options options) {
         Comparator<Scored> byScore = (a, b) -> metric.compareScores(a.score(), b.score());
         List<Scored> best =
-                scored.filter(
-                                hit ->
-                                        options.threshold().isEmpty()
-                                                || metric.compareScores(
-                                                                hit.score(),
-                                                                (float)
-                                                                        options.threshold()
-                                                                                .getAsDouble())
-                                                        <= 0)
+                scored.filter(hit ->
+                                options.threshold().isEmpty()
+                                        || metric.compareScores(
+                                                        hit.score(),
+                                                        (float) options.threshold().getAsDouble())
+                                                <= 0)
                         .sorted(byScore.thenComparing(hit -> hit.row().id(), RowId.ORDER))
                         .limit(options.k())
                         .toList();

@@ -44,11 +44,10 @@ class CachingEmbedderIT {
 
     @Test
     void aRateLimitIsRetriedMoreOftenThanOtherErrors() {
-        endpoint.respondWith(
-                request ->
-                        endpoint.requests().size() <= 4
-                                ? new Response(429, "busy")
-                                : MockEmbeddings.embed(request));
+        endpoint.respondWith(request ->
+                endpoint.requests().size() <= 4
+                        ? new Response(429, "busy")
+                        : MockEmbeddings.embed(request));
 
         assertThat(embed(Deadline.after(TIMEOUT))).hasSize(1);
         assertThat(endpoint.requests()).hasSize(5);
@@ -57,11 +56,10 @@ class CachingEmbedderIT {
     @Test
     void aCancelledQueryStopsWaitingForARateLimit() {
         var control = new QueryControl();
-        endpoint.respondWith(
-                _ -> {
-                    control.cancel(LynseError.invalid("test", "cancelled"));
-                    return new Response(429, "busy");
-                });
+        endpoint.respondWith(_ -> {
+            control.cancel(LynseError.invalid("test", "cancelled"));
+            return new Response(429, "busy");
+        });
 
         assertThatThrownBy(() -> embed(Deadline.after(TIMEOUT).controlledBy(control)))
                 .isInstanceOf(LynseException.class);

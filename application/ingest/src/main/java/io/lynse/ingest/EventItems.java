@@ -239,10 +239,9 @@ public final class EventItems {
             return;
         Set<String> nested = nestedItemMembers(object.json());
         // A member such as "host.name" is not part of the member "host".
-        overrides.removeIf(
-                field ->
-                        MEMBER_NAMES.contains(field.name())
-                                || nested.contains(field.name().split("\\.", 2)[0]));
+        overrides.removeIf(field ->
+                MEMBER_NAMES.contains(field.name())
+                        || nested.contains(field.name().split("\\.", 2)[0]));
         LineParser.assignBuiltIns(overrides);
         overrides.removeIf(field -> event.find(field.name()) != null);
         FieldExtractor.putAll(event, overrides);

@@ -125,25 +125,24 @@ final class PartBuilder {
                         // Label sets can shrink a full part to a size that must stay on the heap.
                         encodedBytes > PART_BYTES ? PART_BYTES + 1 : 0);
         var streams = new ArrayList<IngestPart.StreamEvents>();
-        open.forEach(
-                (stream, each) -> {
-                    int start = block.position();
-                    each.writer.writeTo(block);
-                    ByteBuffer events = block.slice(start, block.position() - start);
-                    ByteBuffer ids = block.slice(block.position(), each.idBytes());
-                    block.position(block.position() + each.idBytes());
-                    for (int i = 0; i < each.idBytes() / EventId.BYTES; i++)
-                        (i < each.ids.size() ? each.ids.get(i) : EventId.NONE)
-                                .write(ids, i * EventId.BYTES);
-                    streams.add(
-                            new IngestPart.StreamEvents(
-                                    stream,
-                                    each.writer.count(),
-                                    events,
-                                    ids,
-                                    each.writer.expandedBytes(),
-                                    each.writer.hasLabelSets()));
-                });
+        open.forEach((stream, each) -> {
+            int start = block.position();
+            each.writer.writeTo(block);
+            ByteBuffer events = block.slice(start, block.position() - start);
+            ByteBuffer ids = block.slice(block.position(), each.idBytes());
+            block.position(block.position() + each.idBytes());
+            for (int i = 0; i < each.idBytes() / EventId.BYTES; i++)
+                (i < each.ids.size() ? each.ids.get(i) : EventId.NONE)
+                        .write(ids, i * EventId.BYTES);
+            streams.add(
+                    new IngestPart.StreamEvents(
+                            stream,
+                            each.writer.count(),
+                            events,
+                            ids,
+                            each.writer.expandedBytes(),
+                            each.writer.hasLabelSets()));
+        });
         parts.add(streams);
         // The description of each stream stays on the heap until the request ends.
         memory.uncountHeap(chargedBytes - (long) HEAP_PER_STREAM * streams.size());

@@ -113,10 +113,9 @@ public final class RateAdmission {
             settle(ingest.parts(), report);
             return report;
         } finally {
-            shares.forEach(
-                    (stream, share) -> {
-                        if (share.chargedBytes > 0) buckets.refund(stream, share.chargedBytes);
-                    });
+            shares.forEach((stream, share) -> {
+                if (share.chargedBytes > 0) buckets.refund(stream, share.chargedBytes);
+            });
         }
     }
 

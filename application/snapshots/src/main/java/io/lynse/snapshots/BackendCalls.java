@@ -58,11 +58,10 @@ public record BackendCalls(Duration timeout, Supplier<RequestMemory> memories) {
     /** Like {@link #get}, for a call without a result. */
     void run(BiConsumer<RequestMemory, Deadline> call) {
         boolean _ =
-                get(
-                        (memory, deadline) -> {
-                            call.accept(memory, deadline);
-                            return true;
-                        });
+                get((memory, deadline) -> {
+                    call.accept(memory, deadline);
+                    return true;
+                });
     }
 
     private static boolean isTransient(LynseError error) {

@@ -29,11 +29,9 @@ record CollectionDefinition(
                 indexMode,
                 indexParameters.supportedAt(level),
                 vectorFields.stream()
-                        .map(
-                                field ->
-                                        field.withIndex(
-                                                field.indexMode(),
-                                                field.parameters().supportedAt(level)))
+                        .map(field ->
+                                field.withIndex(
+                                        field.indexMode(), field.parameters().supportedAt(level)))
                         .toList(),
                 properties);
     }

@@ -79,9 +79,8 @@ final class CollectionLoader {
         IndexMode initialMode = source.rowCount() == 0 && !properties.isEmpty() ? mode : null;
         CollectionId id = calls.get((_, deadline) -> create(spec, initialMode, deadline)).id();
         for (VectorField field : definition.vectorFields()) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.vectorFields().createVectorField(name, field, deadline));
+            calls.run((_, deadline) ->
+                    backend.vectorFields().createVectorField(name, field, deadline));
         }
         removeVectors();
         source.readRows(this::add);
@@ -90,10 +89,8 @@ final class CollectionLoader {
         if (mode != null && initialMode == null)
             calls.run((_, deadline) -> setIndex(mode, deadline));
         if (!properties.isEmpty()) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.catalog()
-                                    .updateProperties(name, properties, List.of(), deadline));
+            calls.run((_, deadline) ->
+                    backend.catalog().updateProperties(name, properties, List.of(), deadline));
         }
         return id;
     }
@@ -114,9 +111,8 @@ final class CollectionLoader {
     private void removeVectors() {
         var removal = RemovedVectors.of(definition.properties()).removal().set().values();
         if (removal.isEmpty()) return;
-        calls.run(
-                (_, deadline) ->
-                        backend.catalog().updateProperties(name, removal, List.of(), deadline));
+        calls.run((_, deadline) ->
+                backend.catalog().updateProperties(name, removal, List.of(), deadline));
         properties.keySet().removeAll(removal.keySet());
     }
 
@@ -145,9 +141,8 @@ final class CollectionLoader {
         }
         Ids deleted = ids(select(PortableRow::deleted));
         if (deleted.size() > 0) {
-            calls.run(
-                    (_, deadline) ->
-                            backend.writes().setDeleted(name, deleted, true, null, deadline));
+            calls.run((_, deadline) ->
+                    backend.writes().setDeleted(name, deleted, true, null, deadline));
         }
         batch.clear();
         batchBytes = 0;
@@ -156,35 +151,27 @@ final class CollectionLoader {
     private void writeRows() {
         IdempotencyKey key = newKey();
         CollectionSpec spec = definition.spec();
-        calls.run(
-                (memory, deadline) -> {
-                    ByteBuffer data =
-                            memory.allocate((long) batch.size() * definition.vectorBytes());
-                    var fields = new FieldBlock.Builder(batch.size(), memory);
-                    for (PortableRow row : batch) {
-                        data.put(row.vector());
-                        Fields rowFields = row.fields();
-                        if (rowFields == null) {
-                            fields.addAbsent();
-                        } else {
-                            fields.add(rowFields);
-                        }
-                    }
-                    var vectors =
-                            new Vectors(
-                                    batch.size(),
-                                    spec.dimension(),
-                                    spec.elementType(),
-                                    data.flip());
-                    var rows = new RowBatch(WriteKind.ADD, vectors, ids(batch), fields.build());
-                    if (batch.stream().anyMatch(row -> row.attachments().needsRowChange())) {
-                        long _ =
-                                backend.writes()
-                                        .change(name, insertion(rows), key, memory, deadline);
-                    } else {
-                        Ids _ = backend.writes().write(name, rows, key, memory, deadline);
-                    }
-                });
+        calls.run((memory, deadline) -> {
+            ByteBuffer data = memory.allocate((long) batch.size() * definition.vectorBytes());
+            var fields = new FieldBlock.Builder(batch.size(), memory);
+            for (PortableRow row : batch) {
+                data.put(row.vector());
+                Fields rowFields = row.fields();
+                if (rowFields == null) {
+                    fields.addAbsent();
+                } else {
+                    fields.add(rowFields);
+                }
+            }
+            var vectors =
+                    new Vectors(batch.size(), spec.dimension(), spec.elementType(), data.flip());
+            var rows = new RowBatch(WriteKind.ADD, vectors, ids(batch), fields.build());
+            if (batch.stream().anyMatch(row -> row.attachments().needsRowChange())) {
+                long _ = backend.writes().change(name, insertion(rows), key, memory, deadline);
+            } else {
+                Ids _ = backend.writes().write(name, rows, key, memory, deadline);
+            }
+        });
     }
 
     /** Inserts the batch together with the attachments that cannot be attached later. */
@@ -192,45 +179,37 @@ final class CollectionLoader {
         List<VectorChanges> attachments =
                 batch.stream()
                         .map(PortableRow::attachments)
-                        .map(
-                                row ->
-                                        new VectorChanges(
-                                                null,
-                                                multivectors(row),
-                                                List.of(),
-                                                null,
-                                                row.lacksMain(),
-                                                row.namedSparse(),
-                                                List.of()))
+                        .map(row ->
+                                new VectorChanges(
+                                        null,
+                                        multivectors(row),
+                                        List.of(),
+                                        null,
+                                        row.lacksMain(),
+                                        row.namedSparse(),
+                                        List.of()))
                         .toList();
         return new RowChange.Replace(rows, attachments, Presence.ABSENT, null);
     }
 
     private static List<VectorChanges.Named> multivectors(RowAttachments row) {
         return row.multivectors().entrySet().stream()
-                .map(
-                        each ->
-                                new VectorChanges.Named(
-                                        each.getKey(),
-                                        each.getValue(),
-                                        each.getValue().encoding(),
-                                        true))
+                .map(each ->
+                        new VectorChanges.Named(
+                                each.getKey(), each.getValue(), each.getValue().encoding(), true))
                 .toList();
     }
 
     private void attach(AttachmentBatch attachments) {
         if (attachments.ids().size() == 0) return;
         IdempotencyKey key = newKey();
-        calls.run(
-                (memory, deadline) ->
-                        backend.vectorFields().attach(name, attachments, key, memory, deadline));
+        calls.run((memory, deadline) ->
+                backend.vectorFields().attach(name, attachments, key, memory, deadline));
     }
 
     private void writeBlob(String key, byte[] content) {
-        calls.run(
-                (memory, deadline) ->
-                        backend.blobs()
-                                .writeBlob(name, key, ByteBuffer.wrap(content), memory, deadline));
+        calls.run((memory, deadline) ->
+                backend.blobs().writeBlob(name, key, ByteBuffer.wrap(content), memory, deadline));
     }
 
     private void setIndex(IndexMode mode, Deadline deadline) {

@@ -95,12 +95,11 @@ final class CollectionReplacement {
     void commit() {
         var change = new CollectionSwitch(Objects.requireNonNull(loaded), replaced);
         try {
-            calls.run(
-                    (_, deadline) -> {
-                        // An earlier attempt may already have switched.
-                        if (catalog.collectionExists(hidden)) requireAllRows(deadline);
-                        catalog.switchCollection(change, deadline);
-                    });
+            calls.run((_, deadline) -> {
+                // An earlier attempt may already have switched.
+                if (catalog.collectionExists(hidden)) requireAllRows(deadline);
+                catalog.switchCollection(change, deadline);
+            });
         } catch (LynseException failed) {
             // A switch with a lost response can take effect until the load is abandoned.
             if (abandon() && !mayBeVisible()) throw unchanged(failed);

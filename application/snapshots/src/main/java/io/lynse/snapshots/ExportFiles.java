@@ -97,14 +97,12 @@ final class ExportFiles implements CollectionSource {
                 OutputStream metadata = directory.create(METADATA)) {
             var internalIds = new AtomicLong();
             count =
-                    collection.readLiveRows(
-                            row -> {
-                                requireExportable(row);
-                                vectors.write(row.vector());
-                                metadata.write(
-                                        json.apply(metadataOf(internalIds.getAndIncrement(), row)));
-                                metadata.write('\n');
-                            });
+                    collection.readLiveRows(row -> {
+                        requireExportable(row);
+                        vectors.write(row.vector());
+                        metadata.write(json.apply(metadataOf(internalIds.getAndIncrement(), row)));
+                        metadata.write('\n');
+                    });
         }
         collection.requireUnchanged();
         CollectionSpec spec = collection.spec();
@@ -161,10 +159,9 @@ final class ExportFiles implements CollectionSource {
         requireVectorsSize();
         try (RequestMemory memory = calls.memories().get()) {
             var seen = new IdHashSet(count, memory);
-            read(
-                    (row, line) -> {
-                        if (!seen.add(row.id())) requireFirstUse(row.id(), line);
-                    });
+            read((row, line) -> {
+                if (!seen.add(row.id())) requireFirstUse(row.id(), line);
+            });
         }
     }
 
@@ -184,14 +181,13 @@ final class ExportFiles implements CollectionSource {
 
     /** Distinguishes a duplicate id from a hash collision by reading the file again. */
     private void requireFirstUse(RowId id, long line) {
-        read(
-                (row, earlier) -> {
-                    if (earlier < line && row.id().equals(id)) {
-                        throw source.unusable(
-                                metadataFile + " line " + line,
-                                "duplicate id " + id + ", first used on line " + earlier);
-                    }
-                });
+        read((row, earlier) -> {
+            if (earlier < line && row.id().equals(id)) {
+                throw source.unusable(
+                        metadataFile + " line " + line,
+                        "duplicate id " + id + ", first used on line " + earlier);
+            }
+        });
     }
 
     @Override

@@ -155,53 +155,44 @@ final class LiveCollection {
     }
 
     private List<String> blobKeys(@Nullable String after) {
-        return calls.get(
-                (_, deadline) ->
-                        backend.blobs()
-                                .listBlobKeys(
-                                        name,
-                                        after,
-                                        KEYS_PER_CALL,
-                                        BackendCalls.strong(),
-                                        deadline));
+        return calls.get((_, deadline) ->
+                backend.blobs()
+                        .listBlobKeys(name, after, KEYS_PER_CALL, BackendCalls.strong(), deadline));
     }
 
     private byte[] blob(String key) {
-        return calls.get(
-                (memory, deadline) -> {
-                    ByteBuffer content =
-                            backend.blobs()
-                                    .readBlob(
-                                            name,
-                                            key,
-                                            BlobRange.WHOLE,
-                                            BackendCalls.strong(memory, deadline))
-                                    .orElseGet(() -> ByteBuffer.allocate(0));
-                    var copy = new byte[content.remaining()];
-                    content.get(content.position(), copy);
-                    return copy;
-                });
+        return calls.get((memory, deadline) -> {
+            ByteBuffer content =
+                    backend.blobs()
+                            .readBlob(
+                                    name,
+                                    key,
+                                    BlobRange.WHOLE,
+                                    BackendCalls.strong(memory, deadline))
+                            .orElseGet(() -> ByteBuffer.allocate(0));
+            var copy = new byte[content.remaining()];
+            content.get(content.position(), copy);
+            return copy;
+        });
     }
 
     private static CollectionStats stats(Backend backend, BackendCalls calls, CollectionName name) {
-        return calls.get(
-                (_, deadline) ->
-                        backend.reads().stats(name, false, BackendCalls.strong(), deadline));
+        return calls.get((_, deadline) ->
+                backend.reads().stats(name, false, BackendCalls.strong(), deadline));
     }
 
     private static Optional<OrderStamp> newestStamp(
             Backend backend, BackendCalls calls, CollectionName name) {
-        return calls.get(
-                (memory, deadline) -> {
-                    Rows tail =
-                            backend.reads()
-                                    .read(
-                                            name,
-                                            new RowSelection.Tail(1),
-                                            false,
-                                            false,
-                                            BackendCalls.strong(memory, deadline));
-                    return Arrays.stream(tail.stamps()).findFirst();
-                });
+        return calls.get((memory, deadline) -> {
+            Rows tail =
+                    backend.reads()
+                            .read(
+                                    name,
+                                    new RowSelection.Tail(1),
+                                    false,
+                                    false,
+                                    BackendCalls.strong(memory, deadline));
+            return Arrays.stream(tail.stamps()).findFirst();
+        });
     }
 }

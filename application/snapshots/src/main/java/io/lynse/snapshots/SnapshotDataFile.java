@@ -83,17 +83,15 @@ final class SnapshotDataFile implements CollectionSource {
         var extendedRows = new AtomicBoolean();
         try (var out = new DataOutputStream(directory.create(file))) {
             blobs =
-                    collection.readBlobs(
-                            (key, content) -> {
-                                writeBytes(out, key.getBytes(StandardCharsets.UTF_8));
-                                writeBytes(out, content);
-                            });
+                    collection.readBlobs((key, content) -> {
+                        writeBytes(out, key.getBytes(StandardCharsets.UTF_8));
+                        writeBytes(out, content);
+                    });
             rows =
-                    collection.readAllRows(
-                            row -> {
-                                if (row.attachments().needsRowChange()) extendedRows.set(true);
-                                writeRow(out, row, definition.vectorFields());
-                            });
+                    collection.readAllRows(row -> {
+                        if (row.attachments().needsRowChange()) extendedRows.set(true);
+                        writeRow(out, row, definition.vectorFields());
+                    });
         }
         collection.requireUnchanged();
         return new SnapshotManifest.Member(
@@ -180,25 +178,23 @@ final class SnapshotDataFile implements CollectionSource {
 
     @Override
     public void readBlobs(BiConsumer<String, byte[]> consumer) {
-        read(
-                in -> {
-                    for (long i = 0; i < member.blobs(); i++) {
-                        consumer.accept(readText(in), readBytes(in));
-                    }
-                });
+        read(in -> {
+            for (long i = 0; i < member.blobs(); i++) {
+                consumer.accept(readText(in), readBytes(in));
+            }
+        });
     }
 
     @Override
     public void readRows(Consumer<PortableRow> consumer) {
-        read(
-                in -> {
-                    for (long i = 0; i < member.blobs(); i++) {
-                        in.skipNBytes(in.readInt()); // the key
-                        in.skipNBytes(in.readInt()); // the content
-                    }
-                    for (long i = 0; i < member.rows(); i++) consumer.accept(readRow(in));
-                    if (in.read() >= 0) throw new IOException("data follows the last row");
-                });
+        read(in -> {
+            for (long i = 0; i < member.blobs(); i++) {
+                in.skipNBytes(in.readInt()); // the key
+                in.skipNBytes(in.readInt()); // the content
+            }
+            for (long i = 0; i < member.rows(); i++) consumer.accept(readRow(in));
+            if (in.read() >= 0) throw new IOException("data follows the last row");
+        });
     }
 
     private void read(Section section) {

@@ -84,10 +84,8 @@ public final class SnapshotSizes {
         if (sizes.isEmpty()) return List.of();
         Map<Path, SnapshotOwner> owners = collectionDirectories(recorded);
         var directories = new ArrayList<Directory>();
-        sizes.forEach(
-                (path, bytes) ->
-                        directories.add(
-                                new Directory(path.toString(), ownerOf(path, owners), bytes)));
+        sizes.forEach((path, bytes) ->
+                directories.add(new Directory(path.toString(), ownerOf(path, owners), bytes)));
         return directories;
     }
 

@@ -540,12 +540,11 @@ class SnapshotServiceTest {
         Rows rows = page(name, tombstones).rows();
         List<Fields> fields = rows.fields().toList(rows.size());
         return IntStream.range(0, rows.size())
-                .mapToObj(
-                        i ->
-                                List.<Object>of(
-                                        rows.ids().get(i),
-                                        Arrays.toString(rows.vectors().row(i)),
-                                        fields.get(i)))
+                .mapToObj(i ->
+                        List.<Object>of(
+                                rows.ids().get(i),
+                                Arrays.toString(rows.vectors().row(i)),
+                                fields.get(i)))
                 .toList();
     }
 

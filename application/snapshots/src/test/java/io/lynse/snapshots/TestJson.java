@@ -15,14 +15,13 @@ final class TestJson {
 
     static byte[] encode(Object line) {
         var plain = new LinkedHashMap<Object, Object>((Map<?, ?>) line);
-        plain.replaceAll(
-                (_, value) ->
-                        switch (value) {
-                            case RowId.IntId(long id) -> id;
-                            case RowId.TextId(String id) -> id;
-                            case Fields fields -> fields.toMap();
-                            case null, default -> value;
-                        });
+        plain.replaceAll((_, value) ->
+                switch (value) {
+                    case RowId.IntId(long id) -> id;
+                    case RowId.TextId(String id) -> id;
+                    case Fields fields -> fields.toMap();
+                    case null, default -> value;
+                });
         return JsonMapper.shared().writeValueAsBytes(plain);
     }
 }

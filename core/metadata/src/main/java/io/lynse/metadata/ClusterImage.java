@@ -182,23 +182,20 @@ public record ClusterImage(
      */
     public ClusterImage recovered() {
         var staleGroups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
-        groups.forEach(
-                (id, group) ->
-                        staleGroups.put(
+        groups.forEach((id, group) ->
+                staleGroups.put(
+                        id,
+                        new ShardGroupImage(
                                 id,
-                                new ShardGroupImage(
-                                        id,
-                                        group.primary(),
-                                        group.epoch(),
-                                        group.version() + RECOVERY_GAP,
-                                        group.replicas().stream()
-                                                .map(
-                                                        replica ->
-                                                                new ReplicaImage(
-                                                                        replica.member(),
-                                                                        ReplicaState.STALE))
-                                                .toList(),
-                                        group.floorLsn())));
+                                group.primary(),
+                                group.epoch(),
+                                group.version() + RECOVERY_GAP,
+                                group.replicas().stream()
+                                        .map(replica ->
+                                                new ReplicaImage(
+                                                        replica.member(), ReplicaState.STALE))
+                                        .toList(),
+                                group.floorLsn())));
         var recoveredCollections =
                 CollectionCatalog.of(
                         collections().values().stream().map(ReshardingRules::recovered).toList());

@@ -159,11 +159,10 @@ public final class CollectionCatalog {
     SortedMap<String, String> aliasesOf(String database) {
         var aliases = new TreeMap<String, String>();
         range(parts.byAlias, database)
-                .forEach(
-                        (alias, target) ->
-                                aliases.put(
-                                        alias.substring(database.length() + 1),
-                                        target.name().collection()));
+                .forEach((alias, target) ->
+                        aliases.put(
+                                alias.substring(database.length() + 1),
+                                target.name().collection()));
         return aliases;
     }
 

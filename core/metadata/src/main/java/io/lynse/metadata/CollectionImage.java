@@ -137,12 +137,11 @@ public record CollectionImage(
     }
 
     private CollectionImage with(Generation generation, @Nullable Resharding next) {
-        return edit(
-                copy -> {
-                    copy.id = generation.id();
-                    copy.table = generation.table();
-                    copy.resharding = next;
-                });
+        return edit(copy -> {
+            copy.id = generation.id();
+            copy.table = generation.table();
+            copy.resharding = next;
+        });
     }
 
     CollectionImage withDimension(int fixed) {
@@ -155,11 +154,10 @@ public record CollectionImage(
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
         if (removedVectors().hasMain()) return this;
-        return edit(
-                copy -> {
-                    copy.indexMode = mode;
-                    copy.indexParameters = parameters;
-                });
+        return edit(copy -> {
+            copy.indexMode = mode;
+            copy.indexParameters = parameters;
+        });
     }
 
     public CollectionImage withNextId(long next) {
@@ -181,13 +179,12 @@ public record CollectionImage(
     /** Also drops the definitions and indexes of the vectors that the properties remove. */
     CollectionImage withProperties(CollectionProperties changed) {
         var removed = RemovedVectors.of(changed);
-        return edit(
-                copy -> {
-                    copy.indexMode = removed.hasMain() ? IndexMode.DEFAULT : indexMode;
-                    copy.indexParameters = removed.hasMain() ? NO_PARAMETERS : indexParameters;
-                    copy.vectorFields = removed.remaining(vectorFields);
-                    copy.properties = changed;
-                });
+        return edit(copy -> {
+            copy.indexMode = removed.hasMain() ? IndexMode.DEFAULT : indexMode;
+            copy.indexParameters = removed.hasMain() ? NO_PARAMETERS : indexParameters;
+            copy.vectorFields = removed.remaining(vectorFields);
+            copy.properties = changed;
+        });
     }
 
     public RemovedVectors removedVectors() {

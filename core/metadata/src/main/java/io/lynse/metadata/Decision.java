@@ -406,11 +406,10 @@ public sealed interface Decision {
                                 new Epoch(1),
                                 1,
                                 add.replicas().stream()
-                                        .map(
-                                                uri ->
-                                                        new ReplicaImage(
-                                                                new MemberImage(uri, null),
-                                                                ReplicaState.STALE))
+                                        .map(uri ->
+                                                new ReplicaImage(
+                                                        new MemberImage(uri, null),
+                                                        ReplicaState.STALE))
                                         .toList())));
     }
 

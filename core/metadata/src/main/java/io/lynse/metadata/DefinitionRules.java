@@ -39,11 +39,9 @@ public final class DefinitionRules {
         return definition
                 .spec()
                 .shardsError(image.shardsMax())
-                .or(
-                        () ->
-                                growthError(
-                                        image,
-                                        CollectionProperties.of(definition.properties()).bytes()));
+                .or(() ->
+                        growthError(
+                                image, CollectionProperties.of(definition.properties()).bytes()));
     }
 
     static Decision define(
@@ -88,11 +86,9 @@ public final class DefinitionRules {
         return levelError(image)
                 .or(() -> growthError(image, after.bytes() - before.bytes()))
                 .map(Decision::rejected)
-                .orElseGet(
-                        () ->
-                                Decision.accepted(
-                                        new MetadataRecord.PropertiesChanged(
-                                                collection.id(), change)));
+                .orElseGet(() ->
+                        Decision.accepted(
+                                new MetadataRecord.PropertiesChanged(collection.id(), change)));
     }
 
     /** The level makes an older version refuse the image instead of dropping the properties. */

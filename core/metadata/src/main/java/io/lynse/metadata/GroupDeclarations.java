@@ -85,11 +85,10 @@ public final class GroupDeclarations {
         var text = new StringBuilder().append(id);
         properties
                 .values()
-                .forEach(
-                        (key, value) -> {
-                            text.append(' ').append(key.length()).append(' ').append(key);
-                            text.append(' ').append(value.length()).append(' ').append(value);
-                        });
+                .forEach((key, value) -> {
+                    text.append(' ').append(key.length()).append(' ').append(key);
+                    text.append(' ').append(value.length()).append(' ').append(value);
+                });
         return Checksums.sha256Prefix(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -37,10 +37,8 @@ public final class GroupLayout {
         return initialGroups(
                 topology,
                 IntStream.range(0, groupCount)
-                        .mapToObj(
-                                number ->
-                                        new ShardGroupId(
-                                                String.format(Locale.ROOT, "g%02d", number)))
+                        .mapToObj(number ->
+                                new ShardGroupId(String.format(Locale.ROOT, "g%02d", number)))
                         .toList());
     }
 
@@ -106,18 +104,15 @@ public final class GroupLayout {
         Map<ShardGroupId, String> primaryHosts = new HashMap<>();
         if (topology != null) {
             image.groups()
-                    .forEach(
-                            (id, group) ->
-                                    topology.hostOf(group.primary().uri())
-                                            .ifPresent(host -> primaryHosts.put(id, host.name())));
+                    .forEach((id, group) ->
+                            topology.hostOf(group.primary().uri())
+                                    .ifPresent(host -> primaryHosts.put(id, host.name())));
         }
         Map<String, Integer> chosenPerHost = new HashMap<>();
         Comparator<ShardGroupId> preferred =
                 Comparator.comparingInt(image.catalog()::shardCount)
-                        .thenComparingInt(
-                                id ->
-                                        chosenPerHost.getOrDefault(
-                                                primaryHosts.getOrDefault(id, ""), 0))
+                        .thenComparingInt(id ->
+                                chosenPerHost.getOrDefault(primaryHosts.getOrDefault(id, ""), 0))
                         .thenComparing(ShardGroupId::value);
 
         var unused = new HashSet<>(image.groups().keySet());

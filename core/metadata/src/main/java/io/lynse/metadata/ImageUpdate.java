@@ -223,11 +223,10 @@ final class ImageUpdate {
 
     private void changeAliases(AliasChange change) {
         change.changedCollections(base.aliasesOf(change.database()))
-                .forEach(
-                        (name, aliases) -> {
-                            CollectionImage old = base.collection(name);
-                            if (old != null) put(old.withAliases(aliases));
-                        });
+                .forEach((name, aliases) -> {
+                    CollectionImage old = base.collection(name);
+                    if (old != null) put(old.withAliases(aliases));
+                });
     }
 
     /**

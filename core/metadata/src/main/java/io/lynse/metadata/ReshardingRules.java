@@ -79,7 +79,7 @@ public final class ReshardingRules {
                 image,
                 command.origin(),
                 command.version(),
-                (collection) -> {
+                collection -> {
                     Resharding running = collection.requireResharding();
                     boolean allowed =
                             switch (running.phase()) {
@@ -162,11 +162,10 @@ public final class ReshardingRules {
     /** Returns whether the later image has a generation from a switch after the earlier image. */
     public static boolean hasSwitched(ClusterImage earlier, ClusterImage later) {
         return later.catalog().switched().stream()
-                .anyMatch(
-                        collection ->
-                                earlier.collection(collection.id())
-                                        .filter(same -> !same.name().isHidden())
-                                        .isEmpty());
+                .anyMatch(collection ->
+                        earlier.collection(collection.id())
+                                .filter(same -> !same.name().isHidden())
+                                .isEmpty());
     }
 
     private static Decision atVersion(

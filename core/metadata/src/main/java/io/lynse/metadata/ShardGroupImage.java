@@ -110,11 +110,10 @@ public record ShardGroupImage(
                 epoch,
                 version + 1,
                 replicas.stream()
-                        .map(
-                                replica ->
-                                        replica.member().equals(member)
-                                                ? new ReplicaImage(member, state)
-                                                : replica)
+                        .map(replica ->
+                                replica.member().equals(member)
+                                        ? new ReplicaImage(member, state)
+                                        : replica)
                         .toList(),
                 nextFloor);
     }
@@ -131,11 +130,10 @@ public record ShardGroupImage(
                 epoch,
                 version + 1,
                 replicas.stream()
-                        .map(
-                                replica ->
-                                        replica.member().uri().equals(uri)
-                                                ? replica.boundTo(observed)
-                                                : replica)
+                        .map(replica ->
+                                replica.member().uri().equals(uri)
+                                        ? replica.boundTo(observed)
+                                        : replica)
                         .toList(),
                 floorLsn);
     }

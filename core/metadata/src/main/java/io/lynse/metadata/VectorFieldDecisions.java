@@ -58,15 +58,11 @@ final class VectorFieldDecisions {
         return collection
                 .vectorField(set.field())
                 .map(field -> field.withIndex(set.mode(), set.parameters()))
-                .map(
-                        field ->
-                                Decision.accepted(
-                                        new MetadataRecord.VectorFieldSet(collection.id(), field)))
-                .orElseGet(
-                        () ->
-                                invalid(
-                                        "field_name",
-                                        "vector field '" + set.field() + "' does not exist"));
+                .map(field ->
+                        Decision.accepted(
+                                new MetadataRecord.VectorFieldSet(collection.id(), field)))
+                .orElseGet(() ->
+                        invalid("field_name", "vector field '" + set.field() + "' does not exist"));
     }
 
     private static Decision invalid(String key, String reason) {

@@ -39,14 +39,13 @@ class CollectionCatalogPropertyTest {
     void indexesMatchScansAfterEveryCommand() {
         var groups =
                 IntStream.range(0, 3)
-                        .mapToObj(
-                                i ->
-                                        new ShardGroupImage(
-                                                new ShardGroupId("g" + i),
-                                                new MemberImage("http://n" + i + ":1", null),
-                                                new Epoch(1),
-                                                1,
-                                                List.of()))
+                        .mapToObj(i ->
+                                new ShardGroupImage(
+                                        new ShardGroupId("g" + i),
+                                        new MemberImage("http://n" + i + ":1", null),
+                                        new Epoch(1),
+                                        1,
+                                        List.of()))
                         .toList();
         ClusterImage image =
                 ClusterImage.initial("cluster", 8, Durability.DEFAULT, groups)
@@ -81,10 +80,8 @@ class CollectionCatalogPropertyTest {
         }
         for (String database : DATABASES) {
             var visible =
-                    scan.apply(
-                            each ->
-                                    each.name().database().equals(database)
-                                            && !each.name().isHidden());
+                    scan.apply(each ->
+                            each.name().database().equals(database) && !each.name().isHidden());
             var aliases = new TreeMap<String, String>();
             for (CollectionImage each : visible) {
                 for (String alias : each.aliases()) {

@@ -118,11 +118,10 @@ class DecisionPropertyTest {
                 .as(context)
                 .hasSizeLessThanOrEqualTo(Decision.COORDINATORS_MAX);
         after.coordinators()
-                .forEach(
-                        (process, coordinator) ->
-                                assertThat(coordinator.announcements())
-                                        .as(context)
-                                        .isGreaterThanOrEqualTo(announcements(before, process)));
+                .forEach((process, coordinator) ->
+                        assertThat(coordinator.announcements())
+                                .as(context)
+                                .isGreaterThanOrEqualTo(announcements(before, process)));
         if (record instanceof MetadataRecord.GroupAdded(var added)) {
             assertThat(before.groups()).as(context).doesNotContainKey(added.id());
         } else {
@@ -172,11 +171,10 @@ class DecisionPropertyTest {
             assertThat(after.databases()).as(context).contains(collection.name().database());
             assertThat(collection.id().value()).as(context).isLessThan(after.nextCollectionId());
             before.collection(collection.id())
-                    .ifPresent(
-                            previous ->
-                                    assertThat(collection.nextId())
-                                            .as(context)
-                                            .isGreaterThanOrEqualTo(previous.nextId()));
+                    .ifPresent(previous ->
+                            assertThat(collection.nextId())
+                                    .as(context)
+                                    .isGreaterThanOrEqualTo(previous.nextId()));
         }
         List<NodeId> nodes =
                 after.groups().values().stream()

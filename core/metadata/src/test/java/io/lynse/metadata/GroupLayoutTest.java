@@ -36,11 +36,10 @@ class GroupLayoutTest {
                 assertThat(image.durability()).isEqualTo(new Durability(true, Math.min(2, size)));
                 assertThat(image.groups().values())
                         .hasSize(groups)
-                        .allSatisfy(
-                                group ->
-                                        assertThat(hostsOf(image, group.members()))
-                                                .hasSize(size)
-                                                .doesNotHaveDuplicates());
+                        .allSatisfy(group ->
+                                assertThat(hostsOf(image, group.members()))
+                                        .hasSize(size)
+                                        .doesNotHaveDuplicates());
                 assertEven(image, members(image));
                 assertEven(
                         image,
@@ -53,13 +52,9 @@ class GroupLayoutTest {
     void everyMemberHasItsOwnAllocatedSerial() {
         ClusterImage image = initial(12, 3, hosts(4));
         assertThat(members(image))
-                .map(
-                        member ->
-                                HostedUri.serial(
-                                                HostedUri.parse(member.uri())
-                                                        .orElseThrow()
-                                                        .member())
-                                        .orElseThrow())
+                .map(member ->
+                        HostedUri.serial(HostedUri.parse(member.uri()).orElseThrow().member())
+                                .orElseThrow())
                 .doesNotHaveDuplicates()
                 .allMatch(serial -> serial < topology(image).nextSerial());
     }
@@ -79,11 +74,10 @@ class GroupLayoutTest {
                                 .mapToObj(i -> host(i, HostRole.INGEST, "zone-" + i / 2))
                                 .toList());
         assertThat(image.groups().values())
-                .allSatisfy(
-                        group ->
-                                assertThat(hostsOf(image, group.members()))
-                                        .map(HostImage::zone)
-                                        .doesNotHaveDuplicates());
+                .allSatisfy(group ->
+                        assertThat(hostsOf(image, group.members()))
+                                .map(HostImage::zone)
+                                .doesNotHaveDuplicates());
     }
 
     @Test
@@ -106,14 +100,11 @@ class GroupLayoutTest {
                 .isThrownBy(() -> initial(4, 3, List.of(host(0, HostRole.META, ""))))
                 .withMessageContaining("cluster.roles");
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                initial(
-                                        4,
-                                        3,
-                                        List.of(
-                                                host(0, HostRole.META, ""),
-                                                host(0, HostRole.INGEST, ""))))
+                .isThrownBy(() ->
+                        initial(
+                                4,
+                                3,
+                                List.of(host(0, HostRole.META, ""), host(0, HostRole.INGEST, ""))))
                 .withMessageContaining("cluster.node_id");
     }
 

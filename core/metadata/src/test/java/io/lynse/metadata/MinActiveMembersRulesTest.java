@@ -86,14 +86,13 @@ class MinActiveMembersRulesTest {
         assertThat(next.groups().values())
                 .containsExactlyElementsOf(
                         image.groups().values().stream()
-                                .map(
-                                        group ->
-                                                new ShardGroupImage(
-                                                        group.id(),
-                                                        group.primary(),
-                                                        group.epoch(),
-                                                        group.version() + 1,
-                                                        group.replicas()))
+                                .map(group ->
+                                        new ShardGroupImage(
+                                                group.id(),
+                                                group.primary(),
+                                                group.epoch(),
+                                                group.version() + 1,
+                                                group.replicas()))
                                 .toList());
     }
 

@@ -92,15 +92,14 @@ class RestoredImageTest {
                 3,
                 List.of("host0:9400"),
                 IntStream.range(0, hosts)
-                        .mapToObj(
-                                n ->
-                                        new HostImage(
-                                                "host" + n,
-                                                new NodeId("id" + n),
-                                                "grpc://host" + n + ":9400",
-                                                Set.of(HostRole.META, HostRole.INGEST),
-                                                "",
-                                                false))
+                        .mapToObj(n ->
+                                new HostImage(
+                                        "host" + n,
+                                        new NodeId("id" + n),
+                                        "grpc://host" + n + ":9400",
+                                        Set.of(HostRole.META, HostRole.INGEST),
+                                        "",
+                                        false))
                         .toList());
     }
 }

@@ -224,10 +224,9 @@ public final class MemoryBudget {
 
         private List<FairMemory.Holding> otherHoldings() {
             var holdings = new ArrayList<FairMemory.Holding>();
-            largeShares.forEach(
-                    (share, query) -> {
-                        if (share != this) holdings.add(new FairMemory.Holding(query, share.held));
-                    });
+            largeShares.forEach((share, query) -> {
+                if (share != this) holdings.add(new FairMemory.Holding(query, share.held));
+            });
             return holdings;
         }
 

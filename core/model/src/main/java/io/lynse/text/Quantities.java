@@ -53,11 +53,10 @@ public final class Quantities {
         String compact =
                 UNIT_WORD
                         .matcher(text)
-                        .replaceAll(
-                                word -> {
-                                    String unit = word.group(1).toLowerCase(Locale.ROOT);
-                                    return unit.equals("ms") ? unit : unit.substring(0, 1);
-                                });
+                        .replaceAll(word -> {
+                            String unit = word.group(1).toLowerCase(Locale.ROOT);
+                            return unit.equals("ms") ? unit : unit.substring(0, 1);
+                        });
         Duration total = sum(DURATION_WITH_YEARS, compact, text, "d, w or y");
         if (total.compareTo(Duration.ofMillis(Long.MAX_VALUE)) >= 0)
             throw invalid(text, "a duration below 2^63 milliseconds");

@@ -23,10 +23,9 @@ public final class Spelling {
         String typed = normalize(unknown);
         int editsMax = Math.clamp(typed.length() / 3, 1, 3);
         return known.stream()
-                .filter(
-                        name ->
-                                distance(typed, normalize(name)) <= editsMax
-                                        || sharesPrefix(typed, normalize(name)))
+                .filter(name ->
+                        distance(typed, normalize(name)) <= editsMax
+                                || sharesPrefix(typed, normalize(name)))
                 .min(
                         Comparator.<String>comparingInt(name -> distance(typed, normalize(name)))
                                 .thenComparing(n -> n));

@@ -22,11 +22,10 @@ public final class CapacityWire {
     /** Omits the resources that only a newer release knows. */
     public static List<Capacity> capacities(List<CapacityReport> reports) {
         return reports.stream()
-                .flatMap(
-                        each ->
-                                LimitedResource.named(each.getResource())
-                                        .map(resource -> capacity(resource, each))
-                                        .stream())
+                .flatMap(each ->
+                        LimitedResource.named(each.getResource())
+                                .map(resource -> capacity(resource, each))
+                                .stream())
                 .toList();
     }
 

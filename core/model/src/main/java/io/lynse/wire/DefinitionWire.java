@@ -52,12 +52,9 @@ public final class DefinitionWire {
         CreateCollection create = message.getCollection();
         IndexMode mode =
                 IndexMode.parse(create.getIndexMode())
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "unknown index mode '"
-                                                        + create.getIndexMode()
-                                                        + "'"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "unknown index mode '" + create.getIndexMode() + "'"));
         return new CollectionDefinition(
                 new CollectionSpec(
                         create.getDimension(),
@@ -84,12 +81,11 @@ public final class DefinitionWire {
 
     public static List<CollectionProperty> messages(CollectionProperties properties) {
         return properties.values().entrySet().stream()
-                .map(
-                        each ->
-                                CollectionProperty.newBuilder()
-                                        .setKey(each.getKey())
-                                        .setValue(each.getValue())
-                                        .build())
+                .map(each ->
+                        CollectionProperty.newBuilder()
+                                .setKey(each.getKey())
+                                .setValue(each.getValue())
+                                .build())
                 .toList();
     }
 

@@ -230,12 +230,9 @@ public final class EntryWire {
     public static VectorField vectorField(VectorFieldDefinition field) {
         IndexMode mode =
                 IndexMode.parse(field.getIndexMode())
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "unknown index type '"
-                                                        + field.getIndexMode()
-                                                        + "'"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "unknown index type '" + field.getIndexMode() + "'"));
         return new VectorField(
                 field.getName(),
                 field.getDimension(),

@@ -38,9 +38,8 @@ public final class IndexWire {
         var type = io.lynse.wire.v1.IndexParameters.getDescriptor();
         parameters
                 .values()
-                .forEach(
-                        (parameter, value) ->
-                                out.setField(type.findFieldByName(parameter.text()), value));
+                .forEach((parameter, value) ->
+                        out.setField(type.findFieldByName(parameter.text()), value));
         return out.build();
     }
 

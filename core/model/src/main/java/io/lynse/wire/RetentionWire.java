@@ -44,11 +44,10 @@ public final class RetentionWire {
                     .setArrivedBeforeMillis(cutoff.arrivedBeforeMillis());
         }
         new TreeMap<>(expiry.oversize())
-                .forEach(
-                        (sequence, arrival) ->
-                                out.addDropBuilder()
-                                        .setFirstSequence(sequence)
-                                        .setLastArrivalMillis(arrival));
+                .forEach((sequence, arrival) ->
+                        out.addDropBuilder()
+                                .setFirstSequence(sequence)
+                                .setLastArrivalMillis(arrival));
         return out.build();
     }
 
@@ -60,11 +59,10 @@ public final class RetentionWire {
         return new BlockExpiry(
                 message.getArrivedBeforeMillis(),
                 message.getCutoffsList().stream()
-                        .map(
-                                each ->
-                                        new BlockExpiry.Cutoff(
-                                                new StreamPattern(each.getPattern()),
-                                                each.getArrivedBeforeMillis()))
+                        .map(each ->
+                                new BlockExpiry.Cutoff(
+                                        new StreamPattern(each.getPattern()),
+                                        each.getArrivedBeforeMillis()))
                         .toList(),
                 oversize,
                 Set.copyOf(message.getSealList()));

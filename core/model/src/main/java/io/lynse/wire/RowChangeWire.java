@@ -273,12 +273,11 @@ public final class RowChangeWire {
         }
         out.setRemoveMain(changes.removeMain()).addAllRemoveSparse(changes.removeSparse());
         changes.setSparse()
-                .forEach(
-                        (name, vector) ->
-                                out.addSetSparse(
-                                        NamedSparseVector.newBuilder()
-                                                .setName(name)
-                                                .setVector(sparse(vector))));
+                .forEach((name, vector) ->
+                        out.addSetSparse(
+                                NamedSparseVector.newBuilder()
+                                        .setName(name)
+                                        .setVector(sparse(vector))));
         return out.build();
     }
 

@@ -35,13 +35,11 @@ public final class StoredCatalog {
     public List<Entry> entries() {
         return state.getCollectionsList().stream()
                 .filter(each -> each.getCollectionId() < INTERNAL_ID_MIN)
-                .map(
-                        each ->
-                                new Entry(
-                                        new CollectionId(each.getCollectionId()),
-                                        new CollectionName(
-                                                each.getDatabase(), each.getCollection()),
-                                        ReshardWire.access(each.getAccess())))
+                .map(each ->
+                        new Entry(
+                                new CollectionId(each.getCollectionId()),
+                                new CollectionName(each.getDatabase(), each.getCollection()),
+                                ReshardWire.access(each.getAccess())))
                 .toList();
     }
 

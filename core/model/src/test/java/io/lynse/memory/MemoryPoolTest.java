@@ -265,15 +265,14 @@ class MemoryPoolTest {
         var growing = new ArrayList<MemoryBudget.Share>();
         for (int i = 0; i < shareCount; i++) growing.add(budget.share());
         while (!growing.isEmpty()) {
-            growing.removeIf(
-                    share -> {
-                        try {
-                            share.grow(64 * KIB);
-                            return false;
-                        } catch (LynseException refused) {
-                            return true;
-                        }
-                    });
+            growing.removeIf(share -> {
+                try {
+                    share.grow(64 * KIB);
+                    return false;
+                } catch (LynseException refused) {
+                    return true;
+                }
+            });
         }
     }
 

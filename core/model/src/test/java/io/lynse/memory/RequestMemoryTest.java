@@ -89,11 +89,10 @@ class RequestMemoryTest {
     @Test
     void retainedTaskCanContinueAfterRequestEnds() {
         ByteBuffer block =
-                memory.whileRetained(
-                        () -> {
-                            memory.close();
-                            return memory.allocate(LARGE).putLong(0, 1);
-                        });
+                memory.whileRetained(() -> {
+                    memory.close();
+                    return memory.allocate(LARGE).putLong(0, 1);
+                });
         assertThatThrownBy(() -> block.get(0)).isInstanceOf(IllegalStateException.class);
         assertThat(offHeap.usedBytes()).isZero();
     }

@@ -86,10 +86,9 @@ class SmallValuesTest {
         var threads = new Thread[4];
         for (int i = 0; i < threads.length; i++) {
             threads[i] =
-                    Thread.startVirtualThread(
-                            () -> {
-                                for (int n = 0; n < 5_000; n++) seen.add(clock.next());
-                            });
+                    Thread.startVirtualThread(() -> {
+                        for (int n = 0; n < 5_000; n++) seen.add(clock.next());
+                    });
         }
         for (Thread thread : threads) thread.join();
         assertThat(seen).hasSize(20_000);

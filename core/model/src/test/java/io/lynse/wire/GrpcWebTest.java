@@ -92,10 +92,8 @@ class GrpcWebTest {
                 "grpc-status:0\r\nlynse-error-bin:***"
             })
     void rejectsMalformedTrailers(String text) {
-        assertThatThrownBy(
-                        () ->
-                                new Frame(true, text.getBytes(StandardCharsets.US_ASCII))
-                                        .parseStatus())
+        assertThatThrownBy(() ->
+                        new Frame(true, text.getBytes(StandardCharsets.US_ASCII)).parseStatus())
                 .isInstanceOf(IOException.class);
     }
 

@@ -197,12 +197,11 @@ class WireTest {
                                 .setFields(ByteString.copyFrom(new byte[] {1, 9, 9}))
                                 .build());
         assertThat(bad)
-                .allSatisfy(
-                        rows ->
-                                assertThatThrownBy(() -> Wire.rowBatch(rows))
-                                        .isInstanceOfAny(
-                                                IllegalArgumentException.class,
-                                                FieldFormatException.class));
+                .allSatisfy(rows ->
+                        assertThatThrownBy(() -> Wire.rowBatch(rows))
+                                .isInstanceOfAny(
+                                        IllegalArgumentException.class,
+                                        FieldFormatException.class));
     }
 
     @Test

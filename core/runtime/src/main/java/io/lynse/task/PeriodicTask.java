@@ -154,14 +154,13 @@ public final class PeriodicTask implements AutoCloseable {
         if (isClosed() || !runningSubtasks.add(key)) return;
         Thread.ofVirtual()
                 .name(name + "-subtask")
-                .start(
-                        () -> {
-                            try {
-                                run(key, subtask);
-                            } finally {
-                                runningSubtasks.remove(key);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        run(key, subtask);
+                    } finally {
+                        runningSubtasks.remove(key);
+                    }
+                });
     }
 
     private void run(String key, Runnable action) {

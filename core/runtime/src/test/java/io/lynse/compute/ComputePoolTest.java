@@ -88,12 +88,10 @@ class ComputePoolTest {
 
     @Test
     void aFailedShortTaskReturnsItsPermit() {
-        assertThatThrownBy(
-                        () ->
-                                invokeShort(
-                                        () -> {
-                                            throw new IOException("unreadable");
-                                        }))
+        assertThatThrownBy(() ->
+                        invokeShort(() -> {
+                            throw new IOException("unreadable");
+                        }))
                 .isInstanceOf(UncheckedIOException.class);
 
         assertThat(invokeShort(Thread::currentThread)).isSameAs(Thread.currentThread());
@@ -109,12 +107,11 @@ class ComputePoolTest {
     @Test
     void aShortTaskThatTurnsOutLongRestartsOnThePool() {
         Thread finisher =
-                invokeShort(
-                        () -> {
-                            nanos.addAndGet(ComputePool.SHORT_TIME_MAX.toNanos() + 1);
-                            ComputePool.checkpoint();
-                            return Thread.currentThread();
-                        });
+                invokeShort(() -> {
+                    nanos.addAndGet(ComputePool.SHORT_TIME_MAX.toNanos() + 1);
+                    ComputePool.checkpoint();
+                    return Thread.currentThread();
+                });
 
         assertThat(finisher.getName()).startsWith("lynse-compute-");
     }
@@ -169,11 +166,10 @@ class ComputePoolTest {
         var result = startEndless(query, MEMORY, 0);
         var started = new Semaphore(0);
         var blocker = new Semaphore(0);
-        pool.execute(
-                () -> {
-                    started.release();
-                    blocker.acquireUninterruptibly();
-                });
+        pool.execute(() -> {
+            started.release();
+            blocker.acquireUninterruptibly();
+        });
         started.acquire();
 
         cancel(query);
@@ -222,15 +218,14 @@ class ComputePoolTest {
             throws InterruptedException {
         var started = new CountDownLatch(1);
         var result =
-                async(
-                        () ->
-                                pool.invoke(
-                                        memory,
-                                        query,
-                                        () -> {
-                                            started.countDown();
-                                            return spin(heldBytes);
-                                        }));
+                async(() ->
+                        pool.invoke(
+                                memory,
+                                query,
+                                () -> {
+                                    started.countDown();
+                                    return spin(heldBytes);
+                                }));
         started.await();
         return result;
     }

@@ -110,11 +110,10 @@ class PeriodicTaskTest {
         Map<String, Runnable> subtasks =
                 Map.of("slow", release::acquireUninterruptibly, "fast", runs::incrementAndGet);
         try (var task = new PeriodicTask(NAME, TIMEOUT, () -> {})) {
-            waitUntil(
-                    () -> {
-                        task.startSubtasks(subtasks);
-                        return runs.get() >= 3 && release.hasQueuedThreads();
-                    });
+            waitUntil(() -> {
+                task.startSubtasks(subtasks);
+                return runs.get() >= 3 && release.hasQueuedThreads();
+            });
             assertThat(release.getQueueLength()).isEqualTo(1);
             release.release();
         }
@@ -135,17 +134,15 @@ class PeriodicTaskTest {
             task.startSubtasks(Map.of());
             assertThat(failures()).isEmpty();
 
-            waitUntil(
-                    () -> {
-                        task.startSubtasks(subtasks);
-                        return !failures().isEmpty();
-                    });
+            waitUntil(() -> {
+                task.startSubtasks(subtasks);
+                return !failures().isEmpty();
+            });
             broken.set(false);
-            waitUntil(
-                    () -> {
-                        task.startSubtasks(subtasks);
-                        return failures().isEmpty();
-                    });
+            waitUntil(() -> {
+                task.startSubtasks(subtasks);
+                return failures().isEmpty();
+            });
         }
     }
 

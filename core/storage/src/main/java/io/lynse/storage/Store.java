@@ -337,15 +337,14 @@ public final class Store implements AutoCloseable {
                 || FileDescriptors.areExhausted()
                 || !recovering.compareAndSet(false, true)) return;
         // This can wait for a checkpoint, which must not delay the disk checks of other stores.
-        diskRecovery.execute(
-                () -> {
-                    try {
-                        checkpoints.runUnpinned(
-                                () -> applyThread.runBetweenEntries(this::reopenAfterShortage));
-                    } finally {
-                        recovering.set(false);
-                    }
-                });
+        diskRecovery.execute(() -> {
+            try {
+                checkpoints.runUnpinned(
+                        () -> applyThread.runBetweenEntries(this::reopenAfterShortage));
+            } finally {
+                recovering.set(false);
+            }
+        });
     }
 
     private void reopenAfterShortage() {

@@ -192,11 +192,10 @@ public final class StreamDataset implements Dataset, EventSource {
         merger.start(host.diskExhausted(), host.diskLow(), requestCheckpoint);
         if (!table.erasureLsn().equals(Lsn.NONE)) requestCheckpoint.run();
         corruptStreams()
-                .forEach(
-                        (stream, reason) ->
-                                log.atError()
-                                        .addKeyValue("stream", stream)
-                                        .log("stream segment is corrupt: {}", reason));
+                .forEach((stream, reason) ->
+                        log.atError()
+                                .addKeyValue("stream", stream)
+                                .log("stream segment is corrupt: {}", reason));
         retries.schedule(this::retryPostponedCommit, COMMIT_RETRY);
     }
 
@@ -223,13 +222,12 @@ public final class StreamDataset implements Dataset, EventSource {
     private @Nullable StreamInventory inventory() {
         List<StreamInventory.InventoryBlock> blocks =
                 table.blocks().stream()
-                        .map(
-                                block ->
-                                        new StreamInventory.InventoryBlock(
-                                                block.stream(),
-                                                block.firstSequence(),
-                                                block.objects(),
-                                                block.summaryObject()))
+                        .map(block ->
+                                new StreamInventory.InventoryBlock(
+                                        block.stream(),
+                                        block.firstSequence(),
+                                        block.objects(),
+                                        block.summaryObject()))
                         .toList();
         var inventory = new StreamInventory(table.lastSequence(), blocks);
         // Checked last, because closing the table empties it, and all blocks would appear expired.
@@ -306,10 +304,8 @@ public final class StreamDataset implements Dataset, EventSource {
         if (availability.unavailableReason() != null) return List.of();
         return table.blocks(BlockTotals::hasDeletions).stream()
                 .filter(EventBlock::isRemote)
-                .map(
-                        block ->
-                                new BlockRewrite(
-                                        directory, output, block, table.usesBlockSummaries()))
+                .map(block ->
+                        new BlockRewrite(directory, output, block, table.usesBlockSummaries()))
                 .toList();
     }
 
@@ -466,15 +462,14 @@ public final class StreamDataset implements Dataset, EventSource {
         if (!delete.erasureLsn().equals(table.erasureLsn())) return new ApplyResult.RowsChanged(0);
         var byBlock = new HashMap<Long, DeletedEvents>();
         delete.blocks()
-                .forEach(
-                        (block, events) ->
-                                byBlock.put(
-                                        block,
-                                        new DeletedEvents(
-                                                lsn,
-                                                events.sequences(),
-                                                events.rawBytes(),
-                                                events.eventHash())));
+                .forEach((block, events) ->
+                        byBlock.put(
+                                block,
+                                new DeletedEvents(
+                                        lsn,
+                                        events.sequences(),
+                                        events.rawBytes(),
+                                        events.eventHash())));
         long deleted = table.delete(lsn, delete.stream(), byBlock);
         if (deleted > 0) {
             merger.request();
@@ -601,9 +596,8 @@ public final class StreamDataset implements Dataset, EventSource {
         var reasons =
                 new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
         corruptStreams()
-                .forEach(
-                        (stream, reason) ->
-                                reasons.put(new CollectionName(DATABASE, stream), reason));
+                .forEach((stream, reason) ->
+                        reasons.put(new CollectionName(DATABASE, stream), reason));
         String reason = availability.corruptionReason();
         if (reason != null) reasons.put(new CollectionName(DATABASE, "_all"), reason);
         return reasons;

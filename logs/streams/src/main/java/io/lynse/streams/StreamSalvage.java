@@ -79,10 +79,8 @@ public final class StreamSalvage {
                 List<ListedBlock> blocks =
                         stream.blocks().stream()
                                 .map(block -> salvage(stream.name(), block))
-                                .filter(
-                                        block ->
-                                                !block.segments().isEmpty()
-                                                        || !block.objects().isEmpty())
+                                .filter(block ->
+                                        !block.segments().isEmpty() || !block.objects().isEmpty())
                                 .toList();
                 if (!blocks.isEmpty()) streams.add(new ListedStream(stream.name(), blocks));
             }

@@ -47,10 +47,9 @@ final class StreamScrub {
         }
         try {
             segment.file()
-                    .verify(
-                            bytes -> {
-                                if (!rateLimiter.acquire(bytes)) throw new CancellationException();
-                            });
+                    .verify(bytes -> {
+                        if (!rateLimiter.acquire(bytes)) throw new CancellationException();
+                    });
             return true;
         } catch (CorruptSegmentException corrupt) {
             return false; // the file has reported it to the segment

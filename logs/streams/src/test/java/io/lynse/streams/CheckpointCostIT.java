@@ -48,10 +48,9 @@ class CheckpointCostIT {
 
         assertThat(
                         checkpoint().stream()
-                                .filter(
-                                        file ->
-                                                StreamSalvage.isStreamFile(file.path())
-                                                        && !before.contains(file))
+                                .filter(file ->
+                                        StreamSalvage.isStreamFile(file.path())
+                                                && !before.contains(file))
                                 // A background merge may add a segment.
                                 .filter(file -> !StreamSalvage.isSegment(file.path()))
                                 .mapToLong(CheckpointFile::bytes)

@@ -99,11 +99,10 @@ class ClusteredSegmentsIT {
             push(random, 300, 100, 20);
             List<String> expected = lines(event -> event.app() == 2 || event.app() == 7);
             var received = new ArrayList<String>();
-            TestStreams.waitUntil(
-                    () -> {
-                        tail.poll(row -> received.add(LogEntry.of(row).line()), Duration.ZERO);
-                        return received.size() >= expected.size();
-                    });
+            TestStreams.waitUntil(() -> {
+                tail.poll(row -> received.add(LogEntry.of(row).line()), Duration.ZERO);
+                return received.size() >= expected.size();
+            });
             assertThat(received.stream().sorted().toList())
                     .isEqualTo(expected.stream().sorted().toList());
         }

@@ -141,11 +141,10 @@ class CountsAndLookupsIT {
             LogQueries queries = queries(node).scoped(() -> scope, tables -> tables);
             List<Event> visible =
                     events.stream()
-                            .filter(
-                                    each ->
-                                            each.second >= from
-                                                    && each.second < to
-                                                    && scope.matches(each.stream))
+                            .filter(each ->
+                                    each.second >= from
+                                            && each.second < to
+                                            && scope.matches(each.stream))
                             .toList();
             assertSamePanel(queries, scope, from / 600 * 600, to);
             String word = events.get(random.nextInt(events.size())).id.substring(random.nextInt(3));
@@ -171,11 +170,10 @@ class CountsAndLookupsIT {
                             countBy(
                                     visible.stream().filter(each -> each.host.equals("web-1")),
                                     each -> Instant.ofEpochSecond(each.second / 3600 * 3600)))
-                    .forEach(
-                            (text, expected) ->
-                                    assertThat(counts(queries, "from * | " + text, from, to))
-                                            .as(text)
-                                            .isEqualTo(expected));
+                    .forEach((text, expected) ->
+                            assertThat(counts(queries, "from * | " + text, from, to))
+                                    .as(text)
+                                    .isEqualTo(expected));
         }
     }
 

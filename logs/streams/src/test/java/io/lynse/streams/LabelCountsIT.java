@@ -327,25 +327,15 @@ class LabelCountsIT {
     /** The lines have fields with the names of labels that were not sent. */
     private static List<LabeledEvent> pods() {
         return IntStream.range(0, 30)
-                .mapToObj(
-                        pod ->
-                                new LabeledEvent(
-                                        "",
-                                        0,
-                                        false,
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "app",
-                                                        VALUES.get(pod % 5),
-                                                        "pod",
-                                                        "p" + pod)),
-                                        Map.of(),
-                                        Map.of(
-                                                "job",
-                                                "a",
-                                                "level",
-                                                VALUES.get(pod % VALUES.size())),
-                                        ""))
+                .mapToObj(pod ->
+                        new LabeledEvent(
+                                "",
+                                0,
+                                false,
+                                new TreeMap<>(Map.of("app", VALUES.get(pod % 5), "pod", "p" + pod)),
+                                Map.of(),
+                                Map.of("job", "a", "level", VALUES.get(pod % VALUES.size())),
+                                ""))
                 .toList();
     }
 

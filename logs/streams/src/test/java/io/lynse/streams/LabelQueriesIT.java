@@ -244,17 +244,13 @@ class LabelQueriesIT {
         assertThat(stats.bytes())
                 .isEqualTo(selected.stream().mapToLong(event -> event.line().length()).sum());
         stats.valuesByLabel()
-                .forEach(
-                        (name, count) ->
-                                assertThat(
-                                                labelSets.stream()
-                                                        .flatMap(
-                                                                set ->
-                                                                        Stream.ofNullable(
-                                                                                set.get(name)))
-                                                        .distinct()
-                                                        .count())
-                                        .isEqualTo(count));
+                .forEach((name, count) ->
+                        assertThat(
+                                        labelSets.stream()
+                                                .flatMap(set -> Stream.ofNullable(set.get(name)))
+                                                .distinct()
+                                                .count())
+                                .isEqualTo(count));
     }
 
     static Deadline minutes() {

@@ -98,12 +98,11 @@ record LabeledEvent(
         if (!metadata.isEmpty()) stored.put("_metadata", String.join(",", metadata.keySet()));
         if (isOtlp) stored.put("resource.service.name", labels.get("service_name"));
         LogEvent event = new LogEvent().reset(line()).setTime(second * 1_000_000_000);
-        stored.forEach(
-                (name, value) ->
-                        event.set(
-                                name,
-                                value instanceof Long ? FieldType.LONG : FieldType.STRING,
-                                value.toString()));
+        stored.forEach((name, value) ->
+                event.set(
+                        name,
+                        value instanceof Long ? FieldType.LONG : FieldType.STRING,
+                        value.toString()));
         return event;
     }
 

@@ -114,13 +114,12 @@ class LocalIdIndexIT {
 
     private static Stream<ChunkTree.Leaf> leaves(List<ChunkTree> nodes) {
         return nodes.stream()
-                .flatMap(
-                        each ->
-                                switch (each) {
-                                    case ChunkTree.Branch branch -> leaves(branch.children().get());
-                                    case ChunkTree.Block block -> leaves(block.children().get());
-                                    case ChunkTree.Leaf leaf -> Stream.of(leaf);
-                                });
+                .flatMap(each ->
+                        switch (each) {
+                            case ChunkTree.Branch branch -> leaves(branch.children().get());
+                            case ChunkTree.Block block -> leaves(block.children().get());
+                            case ChunkTree.Leaf leaf -> Stream.of(leaf);
+                        });
     }
 
     private void assertLookup(String text) {

@@ -82,10 +82,8 @@ class RangedAnswersIT {
                             "stats count by level",
                             "stats count, min(_time) by _source",
                             "sort -request | head 2")
-                    .forEach(
-                            text ->
-                                    queries.add(
-                                            new LogQuery("from main | " + text, from, to, false)));
+                    .forEach(text ->
+                            queries.add(new LogQuery("from main | " + text, from, to, false)));
         }
         return queries;
     }

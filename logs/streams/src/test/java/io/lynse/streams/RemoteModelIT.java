@@ -178,15 +178,14 @@ class RemoteModelIT {
                     resume.join();
                 };
         try {
-            assertThatThrownBy(
-                            () ->
-                                    stream.queries()
-                                            .run(
-                                                    LogQuery.of("from main | stats max(_raw)"),
-                                                    0,
-                                                    1,
-                                                    _ -> {},
-                                                    deadline().controlledBy(control)))
+            assertThatThrownBy(() ->
+                            stream.queries()
+                                    .run(
+                                            LogQuery.of("from main | stats max(_raw)"),
+                                            0,
+                                            1,
+                                            _ -> {},
+                                            deadline().controlledBy(control)))
                     .isInstanceOfSatisfying(
                             QueryException.class,
                             failure ->

@@ -245,11 +245,9 @@ class SegmentCacheIT {
         store.beforeGet = _ -> resume.join();
         var scans = Stream.of(SCAN, SCAN, SCAN).map(this::start).toList();
         try {
-            TestStreams.waitUntil(
-                    () ->
-                            node.resources.cacheStats().hits()
-                                            + node.resources.cacheStats().misses()
-                                    == 3 * BLOCKS);
+            TestStreams.waitUntil(() ->
+                    node.resources.cacheStats().hits() + node.resources.cacheStats().misses()
+                            == 3 * BLOCKS);
             assertThat(run(LogQuery.of("from local"))).hasSize(1);
         } finally {
             resume.complete(true);

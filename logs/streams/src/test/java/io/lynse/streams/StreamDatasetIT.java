@@ -160,14 +160,10 @@ class StreamDatasetIT {
             try {
                 node.append("main", "x".repeat(20_000));
                 var blocked = CompletableFuture.runAsync(() -> node.append("main", "second"));
-                waitUntil(
-                        () ->
-                                Thread.getAllStackTraces().values().stream()
-                                        .flatMap(Arrays::stream)
-                                        .anyMatch(
-                                                frame ->
-                                                        frame.getMethodName()
-                                                                .equals("awaitCapacity")));
+                waitUntil(() ->
+                        Thread.getAllStackTraces().values().stream()
+                                .flatMap(Arrays::stream)
+                                .anyMatch(frame -> frame.getMethodName().equals("awaitCapacity")));
                 assertThat(node.events("main")).hasSize(1);
 
                 flushMayProceed.complete(true);

@@ -99,10 +99,9 @@ class StreamEntriesTest {
                                                         .setDescription(
                                                                 ByteString.copyFrom(
                                                                         new byte[72])))))
-                .allMatch(
-                        entry ->
-                                TestStreams.parse(entry.build()).decoded().entry().invalidReason()
-                                        instanceof LynseError.InvalidArgument);
+                .allMatch(entry ->
+                        TestStreams.parse(entry.build()).decoded().entry().invalidReason()
+                                instanceof LynseError.InvalidArgument);
     }
 
     @Test

@@ -77,10 +77,8 @@ final class StreamModel {
         if (random.nextInt(20) == 0) {
             long since = now - random.nextLong(30 * HOUR);
             streams.values()
-                    .forEach(
-                            blocks ->
-                                    blocks.forEach(
-                                            block -> block.sealed |= block.firstArrival <= since));
+                    .forEach(blocks ->
+                            blocks.forEach(block -> block.sealed |= block.firstArrival <= since));
             return SealBlocks.newBuilder().setOpenSinceMillis(since).build();
         }
         long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
@@ -94,11 +92,8 @@ final class StreamModel {
             String stream = "s" + Math.min(random.nextInt(4), random.nextInt(4));
             List<String> lines =
                     IntStream.range(0, 1 + random.nextInt(12))
-                            .mapToObj(
-                                    _ ->
-                                            "line "
-                                                    + random.nextLong()
-                                                    + "x".repeat(random.nextInt(60)))
+                            .mapToObj(_ ->
+                                    "line " + random.nextLong() + "x".repeat(random.nextInt(60)))
                             .toList();
             var batch = TestStreams.batch(stream, lines).toBuilder();
             List<String> stored = random.nextInt(3) == 0 ? addIds(batch, lines, arrival) : lines;
@@ -167,23 +162,21 @@ final class StreamModel {
         entry.addCutoffsBuilder()
                 .setPattern(coversOthers ? "s*" : "*s")
                 .setArrivedBeforeMillis(ofPattern);
-        streams.forEach(
-                (stream, blocks) -> {
-                    long before =
-                            stream.equals(named) ? ofNamed : coversOthers ? ofPattern : byDefault;
-                    for (ModelBlock block : List.copyOf(blocks)) {
-                        int choice = random.nextInt(8);
-                        if (choice < 2) { // 1 is a block that has grown since it was selected
-                            entry.addDropBuilder()
-                                    .setFirstSequence(block.firstSequence)
-                                    .setLastArrivalMillis(block.lastArrival - choice);
-                        } else if (choice == 2) {
-                            entry.addSeal(block.firstSequence);
-                            block.sealed = true;
-                        }
-                        if (choice == 0 || block.lastArrival < before) blocks.remove(block);
-                    }
-                });
+        streams.forEach((stream, blocks) -> {
+            long before = stream.equals(named) ? ofNamed : coversOthers ? ofPattern : byDefault;
+            for (ModelBlock block : List.copyOf(blocks)) {
+                int choice = random.nextInt(8);
+                if (choice < 2) { // 1 is a block that has grown since it was selected
+                    entry.addDropBuilder()
+                            .setFirstSequence(block.firstSequence)
+                            .setLastArrivalMillis(block.lastArrival - choice);
+                } else if (choice == 2) {
+                    entry.addSeal(block.firstSequence);
+                    block.sealed = true;
+                }
+                if (choice == 0 || block.lastArrival < before) blocks.remove(block);
+            }
+        });
         streams.values().removeIf(List::isEmpty);
         while (!ids.isEmpty() && 1000 * ids.firstEntry().getValue() < byDefault)
             ids.pollFirstEntry();

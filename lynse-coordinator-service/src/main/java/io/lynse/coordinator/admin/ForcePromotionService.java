@@ -125,18 +125,17 @@ public final class ForcePromotionService {
         }
         integrityByMember.put(candidate, report.integrity());
         ForcePromotionPolicy.rejectionReason(candidate, integrityByMember)
-                .ifPresent(
-                        reason -> {
-                            throw GroupLookup.conflict(
-                                    "the data of "
-                                            + candidate
-                                            + " is "
-                                            + report.integrity().text()
-                                            + " ("
-                                            + report.problem()
-                                            + "): "
-                                            + reason);
-                        });
+                .ifPresent(reason -> {
+                    throw GroupLookup.conflict(
+                            "the data of "
+                                    + candidate
+                                    + " is "
+                                    + report.integrity().text()
+                                    + " ("
+                                    + report.problem()
+                                    + "): "
+                                    + reason);
+                });
         return report;
     }
 

@@ -42,22 +42,21 @@ final class GroupLookup {
         return group.members().stream()
                 .filter(member -> member.uri().equals(node.uri()))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        LynseError.invalid(
-                                                field,
-                                                field
-                                                        + ": "
-                                                        + node
-                                                        + " is not a member of shard group "
-                                                        + group.id()
-                                                        + "; its members are "
-                                                        + String.join(
-                                                                ", ",
-                                                                group.members().stream()
-                                                                        .map(MemberImage::uri)
-                                                                        .toList()))));
+                .orElseThrow(() ->
+                        new LynseException(
+                                LynseError.invalid(
+                                        field,
+                                        field
+                                                + ": "
+                                                + node
+                                                + " is not a member of shard group "
+                                                + group.id()
+                                                + "; its members are "
+                                                + String.join(
+                                                        ", ",
+                                                        group.members().stream()
+                                                                .map(MemberImage::uri)
+                                                                .toList()))));
     }
 
     /**

@@ -74,15 +74,14 @@ final class JoinValidator {
                 .flatMap(known -> known.members().stream())
                 .filter(member -> member.is(report.nodeId()))
                 .findFirst()
-                .ifPresent(
-                        original -> {
-                            throw GroupLookup.conflict(
-                                    node
-                                            + " is running on a copy of the data directory of "
-                                            + original.uri()
-                                            + ": restart it with --adopt-copy or, if that member"
-                                            + " has moved here, use bin/lynse cluster move");
-                        });
+                .ifPresent(original -> {
+                    throw GroupLookup.conflict(
+                            node
+                                    + " is running on a copy of the data directory of "
+                                    + original.uri()
+                                    + ": restart it with --adopt-copy or, if that member"
+                                    + " has moved here, use bin/lynse cluster move");
+                });
         if (report.clusterId().isEmpty()) {
             if (!report.lastLsn().equals(Lsn.NONE)) {
                 throw GroupLookup.conflict(

@@ -99,23 +99,22 @@ public final class SwitchoverService {
                                 group,
                                 reports(group, candidates, deadline),
                                 PromotionCause.SWITCHOVER)
-                        .orElseThrow(
-                                () ->
-                                        GroupLookup.conflict(
-                                                target != null
-                                                        ? target
-                                                                + " cannot become the primary of"
-                                                                + " shard group "
-                                                                + id
-                                                                + " now: it is unresponsive, is"
-                                                                + " shutting down, has not caught"
-                                                                + " up since its restart, has a"
-                                                                + " full or stalled disk, or has"
-                                                                + " corrupt data"
-                                                        : "shard group "
-                                                                + id
-                                                                + " has no in-sync replica that can"
-                                                                + " become the primary now"));
+                        .orElseThrow(() ->
+                                GroupLookup.conflict(
+                                        target != null
+                                                ? target
+                                                        + " cannot become the primary of"
+                                                        + " shard group "
+                                                        + id
+                                                        + " now: it is unresponsive, is"
+                                                        + " shutting down, has not caught"
+                                                        + " up since its restart, has a"
+                                                        + " full or stalled disk, or has"
+                                                        + " corrupt data"
+                                                : "shard group "
+                                                        + id
+                                                        + " has no in-sync replica that can"
+                                                        + " become the primary now"));
         return switchover.run(group, next, lease, deadline);
     }
 

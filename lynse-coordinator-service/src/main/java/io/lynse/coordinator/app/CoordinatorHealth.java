@@ -85,32 +85,31 @@ class CoordinatorHealth {
         HostMonitor monitor = hosts.getIfAvailable();
         String name = monitor == null ? "this coordinator" : settings.coordinatorId();
         var observer = new ClusterObserver(name, authority, health, owners::machines, monitor);
-        return new HealthController(
-                () -> {
-                    var reported = new ArrayList<>(status.metadataProblems());
-                    reported.addAll(ClusterUploads.problems(authority.image(), health));
-                    // An equal node's members already report the version of its coordinator.
-                    HealthReport report =
-                            observer.diagnose(
-                                    reported,
-                                    restores.progress().orElse(null),
-                                    monitor == null ? status.peerVersions() : Map.of());
-                    report = reshardings.addProblems(report, authority.image());
-                    report = incompleteShards.addProblems(report);
-                    report = unknownShards.addProblems(report);
-                    report = TaskProblems.addTo(report, logSettings.taskFailures());
-                    var credentials = new HashMap<>(observer.memberCredentials());
-                    credentials.putAll(logSettings.credentials());
-                    report = CredentialProblems.addTo(report, credentials, Instant.now());
-                    report = capacities.addProblems(report);
-                    report =
-                            MemoryProblems.addTo(
-                                    report, name, MemoryPool.ofThisProcess().limits().warnings());
-                    if (FileDescriptors.areExhausted())
-                        report = StorageProblems.addTooManyOpenFiles(report);
-                    return listeners.addProblems(
-                            alerts.addProblems(logSettings.status().addProblems(report)));
-                });
+        return new HealthController(() -> {
+            var reported = new ArrayList<>(status.metadataProblems());
+            reported.addAll(ClusterUploads.problems(authority.image(), health));
+            // An equal node's members already report the version of its coordinator.
+            HealthReport report =
+                    observer.diagnose(
+                            reported,
+                            restores.progress().orElse(null),
+                            monitor == null ? status.peerVersions() : Map.of());
+            report = reshardings.addProblems(report, authority.image());
+            report = incompleteShards.addProblems(report);
+            report = unknownShards.addProblems(report);
+            report = TaskProblems.addTo(report, logSettings.taskFailures());
+            var credentials = new HashMap<>(observer.memberCredentials());
+            credentials.putAll(logSettings.credentials());
+            report = CredentialProblems.addTo(report, credentials, Instant.now());
+            report = capacities.addProblems(report);
+            report =
+                    MemoryProblems.addTo(
+                            report, name, MemoryPool.ofThisProcess().limits().warnings());
+            if (FileDescriptors.areExhausted())
+                report = StorageProblems.addTooManyOpenFiles(report);
+            return listeners.addProblems(
+                    alerts.addProblems(logSettings.status().addProblems(report)));
+        });
     }
 
     @Bean(initMethod = "start")

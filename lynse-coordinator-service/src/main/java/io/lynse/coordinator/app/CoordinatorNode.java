@@ -139,10 +139,8 @@ public class CoordinatorNode {
      */
     public static ConfigurableApplicationContext start(
             SpringApplication application, CoordinatorSettings settings) {
-        application.addInitializers(
-                context ->
-                        context.getBeanFactory()
-                                .registerSingleton("coordinatorSettings", settings));
+        application.addInitializers(context ->
+                context.getBeanFactory().registerSingleton("coordinatorSettings", settings));
         return application.run();
     }
 

@@ -128,10 +128,8 @@ final class CatalogDiff {
                 id ->
                         unknown.ids().contains(id)
                                 || image.collection(id)
-                                        .filter(
-                                                listed ->
-                                                        unknown.names()
-                                                                .contains(listed.name().visible()))
+                                        .filter(listed ->
+                                                unknown.names().contains(listed.name().visible()))
                                         .isPresent();
         return switch (repair) {
             case CatalogRepair.CreateDatabase _ -> false;

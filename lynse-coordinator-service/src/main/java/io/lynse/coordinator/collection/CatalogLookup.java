@@ -74,10 +74,9 @@ public final class CatalogLookup {
         // returned the name unchanged. If find returns nothing, it has just confirmed the image.
         return find(name)
                 .or(() -> authority.image().collectionByAlias(name))
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        new LynseError.NotFound("collection", name.collection())));
+                .orElseThrow(() ->
+                        new LynseException(
+                                new LynseError.NotFound("collection", name.collection())));
     }
 
     /**
@@ -206,19 +205,17 @@ public final class CatalogLookup {
     public VectorField requireVectorField(CollectionImage collection, String field) {
         return collection
                 .vectorField(field)
-                .or(
-                        () ->
-                                confirmedImage()
-                                        .collectionByOrigin(collection.origin())
-                                        .flatMap(latest -> latest.vectorField(field)))
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        LynseError.invalid(
-                                                "vector_field",
-                                                "Invalid argument: vector field '"
-                                                        + field
-                                                        + "' does not exist")));
+                .or(() ->
+                        confirmedImage()
+                                .collectionByOrigin(collection.origin())
+                                .flatMap(latest -> latest.vectorField(field)))
+                .orElseThrow(() ->
+                        new LynseException(
+                                LynseError.invalid(
+                                        "vector_field",
+                                        "Invalid argument: vector field '"
+                                                + field
+                                                + "' does not exist")));
     }
 
     public boolean hasDatabase(String name) {

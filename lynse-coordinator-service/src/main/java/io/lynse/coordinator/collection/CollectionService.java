@@ -131,13 +131,9 @@ public final class CollectionService {
         boolean dropped = dropIfExists && dropDatabase(database, deadline);
         try {
             LeaseEpoch lease = propose(new Command.CreateDatabase(database), deadline).lease();
-            applyCommitted(
-                    () ->
-                            applyToGroups(
-                                    allGroups(),
-                                    OutgoingEntry.createDatabase(database),
-                                    lease,
-                                    deadline));
+            applyCommitted(() ->
+                    applyToGroups(
+                            allGroups(), OutgoingEntry.createDatabase(database), lease, deadline));
         } catch (LynseException failed) {
             throw dropped || dropIfExists && authority.image().databases().contains(database)
                     ? failed.afterCompletedStep(PARTLY_APPLIED)
@@ -233,13 +229,12 @@ public final class CollectionService {
             throw raced;
         }
         CollectionImage declared = catalog.require(name);
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                declared.table().groups(),
-                                OutgoingEntry.create(declared),
-                                lease,
-                                deadline));
+        applyCommitted(() ->
+                applyToGroups(
+                        declared.table().groups(),
+                        OutgoingEntry.create(declared),
+                        lease,
+                        deadline));
         return declared;
     }
 
@@ -266,13 +261,12 @@ public final class CollectionService {
         LeaderCommands.Result result = propose(new Command.DefineCollection(name, sized), deadline);
         CollectionImage declared =
                 ((MetadataRecord.CollectionDeclared) result.records().getFirst()).collection();
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                declared.table().groups(),
-                                OutgoingEntry.createWithFields(declared),
-                                result.lease(),
-                                deadline));
+        applyCommitted(() ->
+                applyToGroups(
+                        declared.table().groups(),
+                        OutgoingEntry.createWithFields(declared),
+                        result.lease(),
+                        deadline));
         return declared;
     }
 
@@ -288,13 +282,12 @@ public final class CollectionService {
         LeaseEpoch lease =
                 propose(new Command.ChangeProperties(collection.id(), change), deadline).lease();
         if (removed.isEmpty()) return;
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                collection.table().groups(),
-                                OutgoingEntry.removeVectors(collection.id(), removed),
-                                lease,
-                                deadline));
+        applyCommitted(() ->
+                applyToGroups(
+                        collection.table().groups(),
+                        OutgoingEntry.removeVectors(collection.id(), removed),
+                        lease,
+                        deadline));
     }
 
     public void requirePropertySupport(Deadline deadline) {
@@ -330,12 +323,10 @@ public final class CollectionService {
         if (outdatedReason.apply(authority.image()).isEmpty()) return;
         outdatedReason
                 .apply(authority.confirmedImage(deadline))
-                .ifPresent(
-                        reason -> {
-                            throw new LynseException(
-                                    new LynseError.Conflict(
-                                            "cannot create a collection: " + reason));
-                        });
+                .ifPresent(reason -> {
+                    throw new LynseException(
+                            new LynseError.Conflict("cannot create a collection: " + reason));
+                });
     }
 
     private static CollectionImage checkElementType(CollectionImage existing, CollectionSpec spec) {
@@ -409,13 +400,12 @@ public final class CollectionService {
         LeaseEpoch lease =
                 propose(new Command.UpdateDescription(collection.id(), description), deadline)
                         .lease();
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                collection.table().groups(),
-                                OutgoingEntry.setDescription(collection.id(), description),
-                                lease,
-                                deadline));
+        applyCommitted(() ->
+                applyToGroups(
+                        collection.table().groups(),
+                        OutgoingEntry.setDescription(collection.id(), description),
+                        lease,
+                        deadline));
     }
 
     /**
@@ -449,13 +439,12 @@ public final class CollectionService {
         LeaseEpoch lease =
                 propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
         CollectionImage changed = catalog.require(collection.name());
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                changed.table().groups(),
-                                OutgoingEntry.setIndex(changed),
-                                lease,
-                                deadline));
+        applyCommitted(() ->
+                applyToGroups(
+                        changed.table().groups(),
+                        OutgoingEntry.setIndex(changed),
+                        lease,
+                        deadline));
         return changed;
     }
 
@@ -497,18 +486,16 @@ public final class CollectionService {
                 result.image()
                         .collection(collection.id())
                         .flatMap(changed -> changed.vectorField(field.name()))
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                new LynseError.NotFound(
-                                                        "collection", collection.id().toString())));
-        applyCommitted(
-                () ->
-                        applyToGroups(
-                                targets,
-                                SchemaCalls.define(collection.id(), committed),
-                                result.lease(),
-                                deadline));
+                        .orElseThrow(() ->
+                                new LynseException(
+                                        new LynseError.NotFound(
+                                                "collection", collection.id().toString())));
+        applyCommitted(() ->
+                applyToGroups(
+                        targets,
+                        SchemaCalls.define(collection.id(), committed),
+                        result.lease(),
+                        deadline));
     }
 
     private static void applyCommitted(Runnable onGroups) {

@@ -87,12 +87,9 @@ public final class IncompleteShards {
         if (resharding == null || !resharding.isSwitched()) return Optional.empty();
         Generation source = resharding.source();
         return source.table().groups().stream()
-                        .allMatch(
-                                group ->
-                                        isUsableSource(
-                                                collection,
-                                                source.id(),
-                                                access.apply(group, source.id())))
+                        .allMatch(group ->
+                                isUsableSource(
+                                        collection, source.id(), access.apply(group, source.id())))
                 ? Optional.of(source)
                 : Optional.empty();
     }

@@ -97,11 +97,8 @@ public final class UnknownShardMonitor implements AutoCloseable {
         List<ShardGroupId> available =
                 pending.stream()
                         .filter(group -> !isPaused(image, group))
-                        .filter(
-                                group ->
-                                        health.group(group)
-                                                .filter(GroupStatus::hasPrimary)
-                                                .isPresent())
+                        .filter(group ->
+                                health.group(group).filter(GroupStatus::hasPrimary).isPresent())
                         .toList();
         // A group that fails stays pending.
         var _ = groups.inParallel(available, group -> check(group, Deadline.after(CALL_TIMEOUT)));
@@ -192,11 +189,10 @@ public final class UnknownShardMonitor implements AutoCloseable {
                 check(group, deadline).stream()
                         .filter(each -> each.id().equals(id))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                new LynseError.NotFound(
-                                                        "unknown shard", group + "/" + id)));
+                        .orElseThrow(() ->
+                                new LynseException(
+                                        new LynseError.NotFound(
+                                                "unknown shard", group + "/" + id)));
         if (!authority.image().recordsDrops())
             throw conflict(
                     "discarding a shard needs drop records; run lynse cluster finalize-upgrade"

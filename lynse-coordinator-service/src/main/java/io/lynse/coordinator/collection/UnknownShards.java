@@ -31,15 +31,13 @@ final class UnknownShards {
                         .flatMap(each -> IncompleteShards.oldShards(each, catalog).stream())
                         .toList();
         return catalog.collections().stream()
-                .filter(
-                        shard ->
-                                image.catalog()
-                                        .byGeneration(shard.id())
-                                        .map(listed -> !belongsTo(listed, group, shard))
-                                        .orElseGet(
-                                                () ->
-                                                        !image.isDropped(shard.id())
-                                                                && !oldShards.contains(shard.id())))
+                .filter(shard ->
+                        image.catalog()
+                                .byGeneration(shard.id())
+                                .map(listed -> !belongsTo(listed, group, shard))
+                                .orElseGet(() ->
+                                        !image.isDropped(shard.id())
+                                                && !oldShards.contains(shard.id())))
                 .sorted(Comparator.comparingLong(shard -> shard.id().value()))
                 .toList();
     }

@@ -175,11 +175,10 @@ public record ClusterConfig(
 
     private static Stream<NodeAddress> nodes(List<Group> groups) {
         return groups.stream()
-                .flatMap(
-                        group ->
-                                Stream.concat(
-                                        Stream.of(group.primary()),
-                                        group.replicas().stream().map(Replica::address)));
+                .flatMap(group ->
+                        Stream.concat(
+                                Stream.of(group.primary()),
+                                group.replicas().stream().map(Replica::address)));
     }
 
     /**
@@ -251,11 +250,10 @@ public record ClusterConfig(
                 new Epoch(group.primaryEpoch()),
                 1,
                 group.replicas().stream()
-                        .map(
-                                replica ->
-                                        new ReplicaImage(
-                                                new MemberImage(replica.address().uri(), null),
-                                                ReplicaState.STALE))
+                        .map(replica ->
+                                new ReplicaImage(
+                                        new MemberImage(replica.address().uri(), null),
+                                        ReplicaState.STALE))
                         .toList());
     }
 

@@ -47,10 +47,9 @@ public final class ClusterConfigFile {
         }
         ConfigValue file = parseJson(path, text);
         ClusterConfigKeys.ignoredApiKey(file)
-                .ifPresent(
-                        problem -> {
-                            throw new ConfigException("cluster config " + path + ": " + problem);
-                        });
+                .ifPresent(problem -> {
+                    throw new ConfigException("cluster config " + path + ": " + problem);
+                });
         // Print warnings before validating, because a misspelled key often explains the error that
         // follows.
         Stream.concat(
@@ -159,12 +158,11 @@ public final class ClusterConfigFile {
                 requested == null
                         ? ReplicaState.ACTIVE
                         : ReplicaState.named(requested)
-                                .orElseThrow(
-                                        () ->
-                                                state.invalid(
-                                                        "expected active or stale, got '"
-                                                                + requested
-                                                                + "'")));
+                                .orElseThrow(() ->
+                                        state.invalid(
+                                                "expected active or stale, got '"
+                                                        + requested
+                                                        + "'")));
     }
 
     private static List<NodeAddress> owners(ConfigValue file) {

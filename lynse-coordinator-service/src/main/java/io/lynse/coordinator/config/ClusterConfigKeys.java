@@ -96,12 +96,11 @@ final class ClusterConfigKeys {
         if (!object.isObject()) return List.of();
         return object.keys().stream()
                 .filter(key -> !known.contains(key))
-                .map(
-                        key ->
-                                "unknown key '"
-                                        + object.get(key).path()
-                                        + "' is ignored"
-                                        + hint(key, known))
+                .map(key ->
+                        "unknown key '"
+                                + object.get(key).path()
+                                + "' is ignored"
+                                + hint(key, known))
                 .toList();
     }
 

@@ -230,9 +230,8 @@ public final class ClusterInventory
                 (node, fence, attempt) -> {
                     var changes = new HashMap<CollectionId, LastChange>();
                     node.changedLsns(groupFence(fence), ids, attempt)
-                            .forEach(
-                                    (id, lsn) ->
-                                            changes.put(id, new LastChange(fence.epoch(), lsn)));
+                            .forEach((id, lsn) ->
+                                    changes.put(id, new LastChange(fence.epoch(), lsn)));
                     return changes;
                 });
     }

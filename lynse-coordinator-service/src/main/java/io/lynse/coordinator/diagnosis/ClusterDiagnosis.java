@@ -80,10 +80,9 @@ final class ClusterDiagnosis {
         return slow.stream()
                 .map(member -> member.report().slowFsync())
                 .max(Duration::compareTo)
-                .map(
-                        longest ->
-                                StorageProblems.diskSlow(
-                                        Phrases.list(nodes), Phrases.groupsOf(slow), longest));
+                .map(longest ->
+                        StorageProblems.diskSlow(
+                                Phrases.list(nodes), Phrases.groupsOf(slow), longest));
     }
 
     /** Nodes with the same warning are one problem. */
@@ -94,10 +93,9 @@ final class ClusterDiagnosis {
                 nodes.computeIfAbsent(warning, _ -> new TreeSet<>()).add(member.node());
         }
         return nodes.entrySet().stream()
-                .map(
-                        each ->
-                                MemoryProblems.overcommitted(
-                                        Phrases.list(List.copyOf(each.getValue())), each.getKey()))
+                .map(each ->
+                        MemoryProblems.overcommitted(
+                                Phrases.list(List.copyOf(each.getValue())), each.getKey()))
                 .toList();
     }
 
@@ -108,19 +106,17 @@ final class ClusterDiagnosis {
     private static List<HealthProblem> inaccessibleFiles(ClusterObservation seen) {
         return seen.members().stream()
                 .filter(member -> !member.report().accessFailure().isEmpty())
-                .map(
-                        member ->
-                                HealthProblem.of(
-                                        HealthCode.COLLECTION_UNAVAILABLE,
-                                        Level.CRITICAL,
-                                        member.node(),
-                                        Phrases.groupsOf(List.of(member)),
-                                        "A collection on "
-                                                + member.node()
-                                                + " is unavailable"
-                                                + Phrases.detail(member.report().accessFailure()),
-                                        "Fix the owner or mode of the files, and restart "
-                                                + member.node()))
+                .map(member ->
+                        HealthProblem.of(
+                                HealthCode.COLLECTION_UNAVAILABLE,
+                                Level.CRITICAL,
+                                member.node(),
+                                Phrases.groupsOf(List.of(member)),
+                                "A collection on "
+                                        + member.node()
+                                        + " is unavailable"
+                                        + Phrases.detail(member.report().accessFailure()),
+                                "Fix the owner or mode of the files, and restart " + member.node()))
                 .toList();
     }
 
@@ -136,20 +132,19 @@ final class ClusterDiagnosis {
             reasons.putIfAbsent(problem.code(), problem.message());
         }
         var problems = new ArrayList<HealthProblem>();
-        byCode.forEach(
-                (code, groups) -> {
-                    List<String> ids = groups.stream().map(SeenGroup::id).toList();
-                    problems.add(
-                            HealthProblem.of(
-                                    code,
-                                    Level.CRITICAL,
-                                    Phrases.list(ids),
-                                    ids,
-                                    "There is no working primary in "
-                                            + Phrases.shardGroups(ids)
-                                            + Phrases.detail(reasons.getOrDefault(code, "")),
-                                    actionWithoutPrimary(code, seen.hasQuorum())));
-                });
+        byCode.forEach((code, groups) -> {
+            List<String> ids = groups.stream().map(SeenGroup::id).toList();
+            problems.add(
+                    HealthProblem.of(
+                            code,
+                            Level.CRITICAL,
+                            Phrases.list(ids),
+                            ids,
+                            "There is no working primary in "
+                                    + Phrases.shardGroups(ids)
+                                    + Phrases.detail(reasons.getOrDefault(code, "")),
+                            actionWithoutPrimary(code, seen.hasQuorum())));
+        });
         return problems;
     }
 
@@ -291,15 +286,14 @@ final class ClusterDiagnosis {
         return seen.reported().stream()
                 .filter(problem -> problem.code() == ProblemCode.OBJECT_STORE_NOT_CONFIGURED)
                 .findFirst()
-                .map(
-                        problem ->
-                                HealthProblem.of(
-                                        problem.code(),
-                                        Level.WARNING,
-                                        "object store",
-                                        List.of(),
-                                        "The object store settings differ: " + problem.message(),
-                                        "Give every process the same object store settings, and"
-                                                + " restart each changed process"));
+                .map(problem ->
+                        HealthProblem.of(
+                                problem.code(),
+                                Level.WARNING,
+                                "object store",
+                                List.of(),
+                                "The object store settings differ: " + problem.message(),
+                                "Give every process the same object store settings, and"
+                                        + " restart each changed process"));
     }
 }

@@ -174,10 +174,9 @@ public final class ClusterObserver {
             boolean usable =
                     !host.draining()
                             && hosts.stream()
-                                    .noneMatch(
-                                            seen ->
-                                                    seen.name().equals(host.name())
-                                                            && seen.liveness().isDown());
+                                    .noneMatch(seen ->
+                                            seen.name().equals(host.name())
+                                                    && seen.liveness().isDown());
             byNode.put(
                     host.name(),
                     new SeenMachine(

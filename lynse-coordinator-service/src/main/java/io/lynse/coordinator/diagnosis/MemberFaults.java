@@ -54,10 +54,9 @@ final class MemberFaults {
                 if (nodes.includes(member.node())) continue;
                 kindOf(group, member)
                         .map(kind -> new Key(kind, member.node()))
-                        .ifPresent(
-                                key ->
-                                        found.computeIfAbsent(key, _ -> new ArrayList<>())
-                                                .add(new Affected(group, member)));
+                        .ifPresent(key ->
+                                found.computeIfAbsent(key, _ -> new ArrayList<>())
+                                        .add(new Affected(group, member)));
             }
         }
     }

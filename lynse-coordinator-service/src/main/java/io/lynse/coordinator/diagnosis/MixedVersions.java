@@ -22,11 +22,8 @@ final class MixedVersions {
     static Optional<HealthProblem> of(Map<String, String> versions) {
         var nodesByVersion = new TreeMap<String, List<String>>();
         new TreeMap<>(versions)
-                .forEach(
-                        (node, version) ->
-                                nodesByVersion
-                                        .computeIfAbsent(version, _ -> new ArrayList<>())
-                                        .add(node));
+                .forEach((node, version) ->
+                        nodesByVersion.computeIfAbsent(version, _ -> new ArrayList<>()).add(node));
         if (nodesByVersion.size() < 2) return Optional.empty();
         return Optional.of(
                 HealthProblem.of(
@@ -36,11 +33,10 @@ final class MixedVersions {
                         List.of(),
                         "The cluster runs several versions: "
                                 + nodesByVersion.entrySet().stream()
-                                        .map(
-                                                each ->
-                                                        each.getKey()
-                                                                + " on "
-                                                                + Phrases.list(each.getValue()))
+                                        .map(each ->
+                                                each.getKey()
+                                                        + " on "
+                                                        + Phrases.list(each.getValue()))
                                         .collect(Collectors.joining("; ")),
                         "Complete the upgrade or roll it back; see docs/operations/upgrade.md"));
     }

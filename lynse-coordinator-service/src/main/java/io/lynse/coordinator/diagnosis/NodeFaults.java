@@ -29,10 +29,8 @@ final class NodeFaults {
         this.seen = seen;
         if (seen.hasEqualNodes()) {
             seen.hosts()
-                    .forEach(
-                            host ->
-                                    faultOf(host)
-                                            .ifPresent(fault -> faults.put(host.name(), fault)));
+                    .forEach(host ->
+                            faultOf(host).ifPresent(fault -> faults.put(host.name(), fault)));
             return;
         }
         for (SeenMember member : seen.members()) {
@@ -92,14 +90,11 @@ final class NodeFaults {
         var problems = new ArrayList<HealthProblem>();
         List<String> rejecting = faults.keySet().stream().filter(this::rejectsKey).toList();
         if (!rejecting.isEmpty()) problems.add(wrongKey(rejecting));
-        faults.forEach(
-                (node, fault) -> {
-                    if (rejectsKey(node)) return;
-                    problems.add(
-                            isMisconfigured(node)
-                                    ? misconfigured(node, fault)
-                                    : unresponsive(node, fault));
-                });
+        faults.forEach((node, fault) -> {
+            if (rejectsKey(node)) return;
+            problems.add(
+                    isMisconfigured(node) ? misconfigured(node, fault) : unresponsive(node, fault));
+        });
         return problems;
     }
 
@@ -112,10 +107,8 @@ final class NodeFaults {
     private HealthProblem wrongKey(List<String> nodes) {
         boolean othersAccept =
                 seen.members().stream()
-                        .anyMatch(
-                                member ->
-                                        member.isHealthy()
-                                                && !member.node().equals(seen.observer()));
+                        .anyMatch(member ->
+                                member.isHealthy() && !member.node().equals(seen.observer()));
         String names = Phrases.list(nodes);
         String subject = othersAccept ? names : seen.observer();
         String action;

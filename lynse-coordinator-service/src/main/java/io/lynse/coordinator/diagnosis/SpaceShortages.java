@@ -24,12 +24,10 @@ final class SpaceShortages {
         SpaceShortage nearest =
                 Collections.min(shortages, Comparator.comparingLong(SpaceShortage::missingBytes));
         var problems = new ArrayList<>(report.problems());
-        problems.removeIf(
-                problem ->
-                        (problem.code().equals(HealthCode.REPLICA_MISSING.toString())
-                                        || problem.code()
-                                                .equals(HealthCode.REPLICA_COPYING.toString()))
-                                && groups.containsAll(problem.groups()));
+        problems.removeIf(problem ->
+                (problem.code().equals(HealthCode.REPLICA_MISSING.toString())
+                                || problem.code().equals(HealthCode.REPLICA_COPYING.toString()))
+                        && groups.containsAll(problem.groups()));
         problems.add(
                 HealthProblem.of(
                         HealthCode.NO_SPACE_FOR_REPLICA,

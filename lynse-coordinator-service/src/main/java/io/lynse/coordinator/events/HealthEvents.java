@@ -63,24 +63,20 @@ record HealthEvents(
         var down = new HashSet<>(downNodes);
         down.retainAll(sample.nodes().keySet());
         sample.nodes()
-                .forEach(
-                        (node, condition) -> {
-                            if (condition == NodeCondition.DOWN && down.add(node)) {
-                                found.add(
-                                        new ClusterEvent(
-                                                EventType.NODE_DOWN,
-                                                null,
-                                                node,
-                                                "Node " + node + " is down or unreachable."));
-                            } else if (condition == NodeCondition.UP && down.remove(node)) {
-                                found.add(
-                                        new ClusterEvent(
-                                                EventType.NODE_UP,
-                                                null,
-                                                node,
-                                                "Node " + node + " is up."));
-                            }
-                        });
+                .forEach((node, condition) -> {
+                    if (condition == NodeCondition.DOWN && down.add(node)) {
+                        found.add(
+                                new ClusterEvent(
+                                        EventType.NODE_DOWN,
+                                        null,
+                                        node,
+                                        "Node " + node + " is down or unreachable."));
+                    } else if (condition == NodeCondition.UP && down.remove(node)) {
+                        found.add(
+                                new ClusterEvent(
+                                        EventType.NODE_UP, null, node, "Node " + node + " is up."));
+                    }
+                });
         return Set.copyOf(down);
     }
 
@@ -107,24 +103,19 @@ record HealthEvents(
             HealthSample sample, long nowNanos, List<ClusterEvent> found) {
         var outages = new TreeMap<String, Outage>();
         sample.groupsWithoutPrimary()
-                .forEach(
-                        (group, reason) -> {
-                            Outage known = groupOutages.get(group);
-                            Outage outage = Outage.continued(known, nowNanos);
-                            outages.put(group, outage);
-                            if (!outage.reported() || Outage.isReported(known)) return;
-                            String message =
-                                    "Group " + group + " has no working primary: " + reason + ".";
-                            found.add(
-                                    new ClusterEvent(
-                                            EventType.GROUP_UNAVAILABLE, group, null, message));
-                        });
-        groupOutages.forEach(
-                (group, outage) -> {
-                    if (!outage.reported() || outages.containsKey(group)) return;
-                    String message = "Group " + group + " has a working primary.";
-                    found.add(new ClusterEvent(EventType.GROUP_AVAILABLE, group, null, message));
+                .forEach((group, reason) -> {
+                    Outage known = groupOutages.get(group);
+                    Outage outage = Outage.continued(known, nowNanos);
+                    outages.put(group, outage);
+                    if (!outage.reported() || Outage.isReported(known)) return;
+                    String message = "Group " + group + " has no working primary: " + reason + ".";
+                    found.add(new ClusterEvent(EventType.GROUP_UNAVAILABLE, group, null, message));
                 });
+        groupOutages.forEach((group, outage) -> {
+            if (!outage.reported() || outages.containsKey(group)) return;
+            String message = "Group " + group + " has a working primary.";
+            found.add(new ClusterEvent(EventType.GROUP_AVAILABLE, group, null, message));
+        });
         return Collections.unmodifiableMap(outages);
     }
 }

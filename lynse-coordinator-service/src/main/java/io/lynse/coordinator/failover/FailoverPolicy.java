@@ -81,9 +81,8 @@ public final class FailoverPolicy {
         Optional<Candidate> best =
                 best(
                         candidates.stream()
-                                .filter(
-                                        candidate ->
-                                                check.objection(candidate.member()).isEmpty()));
+                                .filter(candidate ->
+                                        check.objection(candidate.member()).isEmpty()));
         if (best.isEmpty()) {
             Optional<Problem> objection =
                     best(candidates.stream())
@@ -174,15 +173,11 @@ public final class FailoverPolicy {
             ShardGroupImage group, Map<MemberImage, CandidateReport> reports) {
         return group.activeMembers().stream() // any other member may lack an acknowledged write
                 .filter(MemberImage::bound)
-                .flatMap(
-                        member ->
-                                Stream.ofNullable(reports.get(member))
-                                        .map(
-                                                report ->
-                                                        new Candidate(
-                                                                member,
-                                                                report,
-                                                                member.equals(group.primary()))))
+                .flatMap(member ->
+                        Stream.ofNullable(reports.get(member))
+                                .map(report ->
+                                        new Candidate(
+                                                member, report, member.equals(group.primary()))))
                 .filter(Candidate::isEligible)
                 .toList();
     }
@@ -195,11 +190,10 @@ public final class FailoverPolicy {
             ShardGroupImage group, Map<MemberImage, CandidateReport> reports) {
         List<String> corrupt =
                 group.activeMembers().stream()
-                        .flatMap(
-                                member ->
-                                        Stream.ofNullable(reports.get(member))
-                                                .filter(report -> !report.isIntact())
-                                                .map(report -> member + ": " + report.problem()))
+                        .flatMap(member ->
+                                Stream.ofNullable(reports.get(member))
+                                        .filter(report -> !report.isIntact())
+                                        .map(report -> member + ": " + report.problem()))
                         .toList();
         if (!corrupt.isEmpty()) {
             return new Problem(

@@ -36,12 +36,11 @@ public final class ForcePromotionPolicy {
                             .filter(other -> other.getValue() == DataIntegrity.INTACT)
                             .map(other -> other.getKey().toString())
                             .min(String::compareTo)
-                            .map(
-                                    intact ->
-                                            "the data of "
-                                                    + intact
-                                                    + " is intact; promote that member, or stop it"
-                                                    + " first if it is too far behind");
+                            .map(intact ->
+                                    "the data of "
+                                            + intact
+                                            + " is intact; promote that member, or stop it"
+                                            + " first if it is too far behind");
             case LOST, UNCERTAIN -> Optional.of("the member cannot serve any data");
         };
     }

@@ -434,14 +434,8 @@ final class GroupMonitor {
                 context.health()
                         .node(group.primary().uri())
                         .filter(status -> !status.isHealthy() && !status.reason().isEmpty())
-                        .map(
-                                status ->
-                                        reason
-                                                + " ("
-                                                + status.state()
-                                                + ": "
-                                                + status.reason()
-                                                + ")")
+                        .map(status ->
+                                reason + " (" + status.state() + ": " + status.reason() + ")")
                         .orElse(reason);
         return new Problem(problem.code(), message);
     }

@@ -140,13 +140,12 @@ public final class MonitorScheduler implements AutoCloseable {
                     }
                 });
         context.leadership()
-                .addListener(
-                        () -> {
-                            reconciled.clear(); // another leader may have changed the groups since
-                            failures.clear();
-                            idleDetector.reset();
-                            monitors.values().forEach(this::wakeUp);
-                        });
+                .addListener(() -> {
+                    reconciled.clear(); // another leader may have changed the groups since
+                    failures.clear();
+                    idleDetector.reset();
+                    monitors.values().forEach(this::wakeUp);
+                });
         // A virtual thread could wait behind CPU-bound requests.
         Thread.ofPlatform().daemon().name("lynse-group-monitors").start(this::run);
         threads.execute(this::monitorNewGroups);
@@ -199,12 +198,10 @@ public final class MonitorScheduler implements AutoCloseable {
                         ? rounds.start(monitors.values(), GroupMonitor::gate, isLeader, now)
                         : monitors.values();
         for (GroupMonitor monitor : probing) {
-            runTask(
-                    () -> {
-                        if (roundStarted || now - monitor.nextDue(now) >= 0)
-                            monitor.handle(event, now);
-                        probes.addAll(monitor.takeProbes(isLeader, roundStarted));
-                    });
+            runTask(() -> {
+                if (roundStarted || now - monitor.nextDue(now) >= 0) monitor.handle(event, now);
+                probes.addAll(monitor.takeProbes(isLeader, roundStarted));
+            });
         }
         if (!probes.isEmpty()) runTask(() -> context.probe().startAll(probes, settings.interval()));
     }

@@ -104,12 +104,9 @@ final class MonitoredMember {
     List<String> takeRequesters() {
         List<String> satisfied =
                 requesters.keySet().stream()
-                        .filter(
-                                requester ->
-                                        sentAtNanos
-                                                        - Objects.requireNonNull(
-                                                                requesters.get(requester))
-                                                >= 0)
+                        .filter(requester ->
+                                sentAtNanos - Objects.requireNonNull(requesters.get(requester))
+                                        >= 0)
                         .toList();
         satisfied.forEach(requesters::remove);
         return satisfied;

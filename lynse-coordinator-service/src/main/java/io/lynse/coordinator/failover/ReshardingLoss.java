@@ -30,11 +30,10 @@ public final class ReshardingLoss {
      */
     public static Optional<String> ofPromotion(ClusterImage image, ShardGroupId group) {
         return names(image, group, collection -> !collection.id().equals(collection.origin()))
-                .map(
-                        names ->
-                                "If the member's data predates the resharding or replacement of "
-                                        + names
-                                        + CONSEQUENCE);
+                .map(names ->
+                        "If the member's data predates the resharding or replacement of "
+                                + names
+                                + CONSEQUENCE);
     }
 
     /**
@@ -43,35 +42,26 @@ public final class ReshardingLoss {
      */
     public static Optional<String> ofRestore(ClusterImage image, ShardGroupId group) {
         return names(image, group, ReshardingLoss::awaitsUpload)
-                .map(
-                        names ->
-                                "If the checkpoint predates the resharding or replacement of "
-                                        + names
-                                        + CONSEQUENCE);
+                .map(names ->
+                        "If the checkpoint predates the resharding or replacement of "
+                                + names
+                                + CONSEQUENCE);
     }
 
     /** Describes the possible loss if the metadata, like the group, may predate a switch. */
     public static Optional<String> ofMetadataRecovery(ClusterImage image, ShardGroupId group) {
         return list(image.collections().values().stream()
-                        .filter(
-                                each ->
-                                        each.resharding() != null
-                                                && !each.requireResharding().isSwitched())
-                        .filter(
-                                each ->
-                                        each.generations().stream()
-                                                .anyMatch(
-                                                        generation ->
-                                                                generation
-                                                                        .table()
-                                                                        .groups()
-                                                                        .contains(group))))
-                .map(
-                        names ->
-                                "If the resharding or replacement of "
-                                        + names
-                                        + " has switched, the writes since the switch can be lost"
-                                        + " in every group");
+                        .filter(each ->
+                                each.resharding() != null && !each.requireResharding().isSwitched())
+                        .filter(each ->
+                                each.generations().stream()
+                                        .anyMatch(generation ->
+                                                generation.table().groups().contains(group))))
+                .map(names ->
+                        "If the resharding or replacement of "
+                                + names
+                                + " has switched, the writes since the switch can be lost"
+                                + " in every group");
     }
 
     /** Names the collections that lose the writes which the group loses. */

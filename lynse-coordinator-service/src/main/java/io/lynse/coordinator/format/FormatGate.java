@@ -123,10 +123,8 @@ public final class FormatGate {
     /** Returns whether a member of the group is known to lack a level. Records nothing. */
     public boolean hasOutdatedMember(FormatLevel level, ShardGroupId group) {
         return authority.image().group(group).members().stream()
-                .anyMatch(
-                        member ->
-                                health.formatLevel(member.uri()).orElse(level.number())
-                                        < level.number());
+                .anyMatch(member ->
+                        health.formatLevel(member.uri()).orElse(level.number()) < level.number());
     }
 
     /**
@@ -199,18 +197,17 @@ public final class FormatGate {
             return;
         Thread.ofVirtual()
                 .name("lynse-format-level")
-                .start(
-                        () -> {
-                            try {
-                                record(level, Deadline.after(RECORD_INTERVAL));
-                            } catch (LynseException failed) {
-                                log.atInfo()
-                                        .addKeyValue("reason", failed.getMessage())
-                                        .log(
-                                                "first use of a feature not recorded in the"
-                                                        + " metadata yet");
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        record(level, Deadline.after(RECORD_INTERVAL));
+                    } catch (LynseException failed) {
+                        log.atInfo()
+                                .addKeyValue("reason", failed.getMessage())
+                                .log(
+                                        "first use of a feature not recorded in the"
+                                                + " metadata yet");
+                    }
+                });
     }
 
     /** An older owner stops at an unknown command, and an older coordinator cannot follow it. */
@@ -245,16 +242,11 @@ public final class FormatGate {
     private boolean hasReportedAsMember(ClusterImage image, NodeAddress owner, FormatLevel level) {
         return image.groups().values().stream()
                 .flatMap(group -> group.members().stream())
-                .filter(
-                        member ->
-                                NodeAddress.parse(member.uri())
-                                        .grpcAddress()
-                                        .equals(owner.grpcAddress()))
-                .anyMatch(
-                        member ->
-                                health.formatLevel(member.uri())
-                                                .orElse(FormatLevel.VECTORS.number())
-                                        >= level.number());
+                .filter(member ->
+                        NodeAddress.parse(member.uri()).grpcAddress().equals(owner.grpcAddress()))
+                .anyMatch(member ->
+                        health.formatLevel(member.uri()).orElse(FormatLevel.VECTORS.number())
+                                >= level.number());
     }
 
     private void requireOwner(FormatLevel level, NodeAddress owner, Deadline deadline) {

@@ -66,12 +66,11 @@ final class FormatPolicy {
             Function<String, Optional<Integer>> formatLevel) {
         boolean allOutdated =
                 group.activeMembers().stream()
-                        .allMatch(
-                                member ->
-                                        formatLevel
-                                                .apply(member.uri())
-                                                .filter(level -> level < required.number())
-                                                .isPresent());
+                        .allMatch(member ->
+                                formatLevel
+                                        .apply(member.uri())
+                                        .filter(level -> level < required.number())
+                                        .isPresent());
         return allOutdated ? Optional.of(group.primary().uri()) : Optional.empty();
     }
 }

@@ -101,10 +101,9 @@ final class BootstrapPolicy {
             List<Optional<String>> differences =
                     survey.reports().entrySet().stream()
                             .filter(seed -> target.equals(clusterAt(seed.getValue())))
-                            .map(
-                                    seed ->
-                                            SeedConflicts.differentSetting(
-                                                    local, seed.getKey(), seed.getValue()))
+                            .map(seed ->
+                                    SeedConflicts.differentSetting(
+                                            local, seed.getKey(), seed.getValue()))
                             .toList();
             if (differences.stream().allMatch(Optional::isPresent)) {
                 return survey.observed()
@@ -252,12 +251,11 @@ final class BootstrapPolicy {
                     .flatMap(report -> report.applicants().stream())
                     .filter(BootstrapPolicy::storesData)
                     .sorted(Comparator.comparing(HostImage::name).thenComparing(HostImage::uri))
-                    .forEachOrdered(
-                            applicant -> {
-                                if (hosts.stream().noneMatch(host -> collide(host, applicant))) {
-                                    hosts.add(applicant);
-                                }
-                            });
+                    .forEachOrdered(applicant -> {
+                        if (hosts.stream().noneMatch(host -> collide(host, applicant))) {
+                            hosts.add(applicant);
+                        }
+                    });
         }
         if (hosts.stream().noneMatch(BootstrapPolicy::storesData)) {
             return new KeepWaiting(
@@ -373,16 +371,15 @@ final class BootstrapPolicy {
     private static List<HostImage> seedHosts(LocalHost local, SeedSurvey survey) {
         var hosts = new ArrayList<HostImage>();
         survey.reports()
-                .forEach(
-                        (seed, report) ->
-                                hosts.add(
-                                        new HostImage(
-                                                report.name(),
-                                                report.nodeId(),
-                                                local.uriOf(seed),
-                                                report.roles(),
-                                                report.zone(),
-                                                false)));
+                .forEach((seed, report) ->
+                        hosts.add(
+                                new HostImage(
+                                        report.name(),
+                                        report.nodeId(),
+                                        local.uriOf(seed),
+                                        report.roles(),
+                                        report.zone(),
+                                        false)));
         return hosts;
     }
 
@@ -398,29 +395,25 @@ final class BootstrapPolicy {
     private static Map<String, List<String>> seedsByCluster(LocalHost local, SeedSurvey survey) {
         var clusters = new TreeMap<String, List<String>>();
         survey.reports()
-                .forEach(
-                        (seed, report) -> {
-                            String clusterId = clusterAt(report);
-                            boolean counts =
-                                    !report.nodeId().equals(local.nodeId())
-                                            || report.clusterId().isEmpty();
-                            if (!clusterId.isEmpty() && counts) {
-                                clusters.computeIfAbsent(clusterId, _ -> new ArrayList<>())
-                                        .add(seed);
-                            }
-                        });
+                .forEach((seed, report) -> {
+                    String clusterId = clusterAt(report);
+                    boolean counts =
+                            !report.nodeId().equals(local.nodeId()) || report.clusterId().isEmpty();
+                    if (!clusterId.isEmpty() && counts) {
+                        clusters.computeIfAbsent(clusterId, _ -> new ArrayList<>()).add(seed);
+                    }
+                });
         return clusters;
     }
 
     private static List<String> unreachableSeeds(SeedSurvey survey) {
         return survey.failures().entrySet().stream()
-                .map(
-                        seed ->
-                                "seed "
-                                        + seed.getKey()
-                                        + " is unreachable ("
-                                        + seed.getValue()
-                                        + "); start it, or correct cluster.seeds")
+                .map(seed ->
+                        "seed "
+                                + seed.getKey()
+                                + " is unreachable ("
+                                + seed.getValue()
+                                + "); start it, or correct cluster.seeds")
                 .toList();
     }
 

@@ -101,11 +101,9 @@ public final class SecondClusterMonitor implements AutoCloseable {
         HostStatus status =
                 polledStatus
                         .apply(self)
-                        .orElseGet(
-                                () ->
-                                        shards.host(self.uri())
-                                                .describe(
-                                                        null, null, Deadline.after(CALL_TIMEOUT)));
+                        .orElseGet(() ->
+                                shards.host(self.uri())
+                                        .describe(null, null, Deadline.after(CALL_TIMEOUT)));
         String other = SecondClusterPolicy.otherCluster(image, status).orElse(null);
         if (other == null) return;
         String cause =

@@ -47,12 +47,11 @@ public final class SecondClusterPolicy {
             return Verdict.KEEP;
         boolean allGroupsReported =
                 own.groups().values().stream()
-                        .allMatch(
-                                group ->
-                                        !group.awaitsRestore()
-                                                && group.activeMembers().stream()
-                                                        .map(MemberImage::uri)
-                                                        .anyMatch(hasData::containsKey));
+                        .allMatch(group ->
+                                !group.awaitsRestore()
+                                        && group.activeMembers().stream()
+                                                .map(MemberImage::uri)
+                                                .anyMatch(hasData::containsKey));
         return allGroupsReported ? Verdict.LEAVE : Verdict.UNDECIDED;
     }
 }

@@ -208,21 +208,18 @@ public interface NodeProbe {
             HttpClient http, String uri, Duration timeout) {
         var request = HttpRequest.newBuilder(URI.create(uri + "/healthz")).timeout(timeout).build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .thenApply(
-                        response ->
-                                switch (response.statusCode()) {
-                                    case 200 -> Liveness.OK;
-                                    case 400 ->
-                                            Liveness.TLS_REQUIRED; // a TLS port responds to plain
-                                    // HTTP with 400
-                                    default -> Liveness.NO_RESPONSE;
-                                })
-                .exceptionally(
-                        failure ->
-                                failure instanceof CompletionException
-                                                && failure.getCause() instanceof ConnectException
-                                        ? Liveness.REFUSED
-                                        : Liveness.NO_RESPONSE)
+                .thenApply(response ->
+                        switch (response.statusCode()) {
+                            case 200 -> Liveness.OK;
+                            case 400 -> Liveness.TLS_REQUIRED; // a TLS port responds to plain
+                            // HTTP with 400
+                            default -> Liveness.NO_RESPONSE;
+                        })
+                .exceptionally(failure ->
+                        failure instanceof CompletionException
+                                        && failure.getCause() instanceof ConnectException
+                                ? Liveness.REFUSED
+                                : Liveness.NO_RESPONSE)
                 // The request timeout does not cover DNS resolution.
                 .completeOnTimeout(Liveness.NO_RESPONSE, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -80,22 +80,19 @@ final class CoordinatorLiveness {
     void observe(ClusterImage image, long now) {
         var next = new LinkedHashMap<LeaseImage.Holder, Tracked>();
         image.coordinators()
-                .forEach(
-                        (process, coordinator) -> {
-                            Tracked before = tracked.get(process);
-                            HeartbeatCounters counters =
-                                    countersOf(coordinator, image.lease(), before);
-                            next.put(
-                                    process,
-                                    before != null && before.counters.equals(counters)
-                                            ? new Tracked(
-                                                    coordinator,
-                                                    counters,
-                                                    before.lastHeartbeatAtNanos,
-                                                    before.concurrent)
-                                            : new Tracked(
-                                                    coordinator, counters, now, isRegistered()));
-                        });
+                .forEach((process, coordinator) -> {
+                    Tracked before = tracked.get(process);
+                    HeartbeatCounters counters = countersOf(coordinator, image.lease(), before);
+                    next.put(
+                            process,
+                            before != null && before.counters.equals(counters)
+                                    ? new Tracked(
+                                            coordinator,
+                                            counters,
+                                            before.lastHeartbeatAtNanos,
+                                            before.concurrent)
+                                    : new Tracked(coordinator, counters, now, isRegistered()));
+                });
         tracked = next;
     }
 
@@ -221,18 +218,15 @@ final class CoordinatorLiveness {
      */
     Optional<Command> retireInactiveCommand(long now) {
         return tracked.values().stream()
-                .filter(
-                        other ->
-                                isOther(other)
-                                        && (isPredecessor(other)
-                                                || now - other.lastHeartbeatAtNanos
-                                                        >= RETIRE_AFTER_LEASES * leaseNanos))
+                .filter(other ->
+                        isOther(other)
+                                && (isPredecessor(other)
+                                        || now - other.lastHeartbeatAtNanos
+                                                >= RETIRE_AFTER_LEASES * leaseNanos))
                 .findFirst()
-                .map(
-                        other ->
-                                new Command.RetireCoordinator(
-                                        other.coordinator.process(),
-                                        other.coordinator.announcements()));
+                .map(other ->
+                        new Command.RetireCoordinator(
+                                other.coordinator.process(), other.coordinator.announcements()));
     }
 
     /** Returns the command that deregisters this coordinator, if it is registered. */

@@ -27,10 +27,8 @@ record CommittedOwners(UUID group, List<OwnerState.Owner> owners) {
                 .max(
                         Comparator.comparingLong(OwnerState::term)
                                 .thenComparing(state -> state.role() == RaftRole.LEADER))
-                .flatMap(
-                        state ->
-                                state.raftGroup()
-                                        .map(group -> new CommittedOwners(group, state.owners())));
+                .flatMap(state ->
+                        state.raftGroup().map(group -> new CommittedOwners(group, state.owners())));
     }
 
     /**
@@ -57,11 +55,10 @@ record CommittedOwners(UUID group, List<OwnerState.Owner> owners) {
      */
     boolean supersedes(ClusterImage other, Collection<OwnerState> states) {
         return states.stream()
-                .anyMatch(
-                        state ->
-                                group.equals(state.group())
-                                        && other.clusterId().equals(state.clusterId())
-                                        && state.metaEpoch() > other.metaEpoch());
+                .anyMatch(state ->
+                        group.equals(state.group())
+                                && other.clusterId().equals(state.clusterId())
+                                && state.metaEpoch() > other.metaEpoch());
     }
 
     boolean isSingle() {

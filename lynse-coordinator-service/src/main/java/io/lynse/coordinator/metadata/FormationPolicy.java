@@ -57,19 +57,17 @@ final class FormationPolicy {
         Map<String, List<NodeAddress>> members = new TreeMap<>();
         Map<UUID, List<NodeAddress>> groups = new TreeMap<>();
         List<NodeAddress> unresponsive = new ArrayList<>();
-        states.forEach(
-                (node, state) -> {
-                    if (state == null) unresponsive.add(node);
-                    if (state != null && state.memberOf() != null) {
-                        members.computeIfAbsent(state.memberOf(), _ -> new ArrayList<>()).add(node);
-                    }
-                    if (state == null || state.group() == null) return;
-                    groups.computeIfAbsent(state.group(), _ -> new ArrayList<>()).add(node);
-                    if (state.clusterId() != null) {
-                        clusters.computeIfAbsent(state.clusterId(), _ -> new ArrayList<>())
-                                .add(node);
-                    }
-                });
+        states.forEach((node, state) -> {
+            if (state == null) unresponsive.add(node);
+            if (state != null && state.memberOf() != null) {
+                members.computeIfAbsent(state.memberOf(), _ -> new ArrayList<>()).add(node);
+            }
+            if (state == null || state.group() == null) return;
+            groups.computeIfAbsent(state.group(), _ -> new ArrayList<>()).add(node);
+            if (state.clusterId() != null) {
+                clusters.computeIfAbsent(state.clusterId(), _ -> new ArrayList<>()).add(node);
+            }
+        });
         if (clusterId != null) return decideForKnownCluster(clusterId, clusters, states);
         if (clusters.size() > 1) {
             return new FormationDecision.Fail(
@@ -103,14 +101,12 @@ final class FormationPolicy {
     private static Map<NodeAddress, @Nullable OwnerState> withoutLeftovers(
             Map<NodeAddress, @Nullable OwnerState> responses) {
         var byAddress = new HashMap<String, OwnerState>();
-        responses.forEach(
-                (node, state) -> {
-                    if (state != null) byAddress.put(node.grpcAddress(), state);
-                });
+        responses.forEach((node, state) -> {
+            if (state != null) byAddress.put(node.grpcAddress(), state);
+        });
         var states = new LinkedHashMap<NodeAddress, @Nullable OwnerState>();
-        responses.forEach(
-                (node, state) ->
-                        states.put(node, state == null ? null : state.withoutLeftovers(byAddress)));
+        responses.forEach((node, state) ->
+                states.put(node, state == null ? null : state.withoutLeftovers(byAddress)));
         return states;
     }
 
@@ -129,15 +125,11 @@ final class FormationPolicy {
                 .forEach(group -> group.members().forEach(member -> members.add(member.uri())));
         boolean shared =
                 configured.groups().stream()
-                        .anyMatch(
-                                group ->
-                                        members.contains(group.primary().uri())
-                                                || group.replicas().stream()
-                                                        .anyMatch(
-                                                                replica ->
-                                                                        members.contains(
-                                                                                replica.address()
-                                                                                        .uri())));
+                        .anyMatch(group ->
+                                members.contains(group.primary().uri())
+                                        || group.replicas().stream()
+                                                .anyMatch(replica ->
+                                                        members.contains(replica.address().uri())));
         if (shared) return null;
         return "a configured owner stores the metadata of cluster "
                 + found.clusterId()
@@ -187,11 +179,10 @@ final class FormationPolicy {
     static List<NodeAddress> votingHosts(
             String clusterId, Map<NodeAddress, @Nullable OwnerState> states) {
         var voters = new ArrayList<NodeAddress>();
-        states.forEach(
-                (node, state) -> {
-                    if (state == null || !clusterId.equals(state.clusterId())) return;
-                    state.owners().forEach(owner -> voters.add(node.peerAt(owner.address())));
-                });
+        states.forEach((node, state) -> {
+            if (state == null || !clusterId.equals(state.clusterId())) return;
+            state.owners().forEach(owner -> voters.add(node.peerAt(owner.address())));
+        });
         return voters;
     }
 
@@ -299,10 +290,9 @@ final class FormationPolicy {
             if (state != null) state.owners().forEach(owner -> known.add(owner.address()));
         }
         var all = new ArrayList<>(respondingOwners);
-        states.forEach(
-                (address, state) -> {
-                    if (state == null && known.contains(address.grpcAddress())) all.add(address);
-                });
+        states.forEach((address, state) -> {
+            if (state == null && known.contains(address.grpcAddress())) all.add(address);
+        });
         return all;
     }
 
@@ -310,14 +300,13 @@ final class FormationPolicy {
             UUID group, List<NodeAddress> wanted, Map<NodeAddress, @Nullable OwnerState> states) {
         Map<NodeId, NodeAddress> addresses = new LinkedHashMap<>();
         List<OwnerState.Owner> owners = new ArrayList<>();
-        states.forEach(
-                (node, state) -> {
-                    if (state == null) return;
-                    addresses.put(state.node(), node);
-                    if (owners.isEmpty() && group.equals(state.group())) {
-                        owners.addAll(state.owners());
-                    }
-                });
+        states.forEach((node, state) -> {
+            if (state == null) return;
+            addresses.put(state.node(), node);
+            if (owners.isEmpty() && group.equals(state.group())) {
+                owners.addAll(state.owners());
+            }
+        });
         List<NodeAddress> known =
                 owners.stream()
                         .map(owner -> addresses.get(owner.node()))
@@ -365,15 +354,14 @@ final class FormationPolicy {
             List<NodeAddress> wanted, Map<NodeAddress, @Nullable OwnerState> states) {
         String ids =
                 wanted.stream()
-                        .map(
-                                node -> {
-                                    OwnerState state = states.get(node);
-                                    if (state == null) {
-                                        throw new IllegalArgumentException(
-                                                "the requested owner " + node + " was not queried");
-                                    }
-                                    return state.node().value();
-                                })
+                        .map(node -> {
+                            OwnerState state = states.get(node);
+                            if (state == null) {
+                                throw new IllegalArgumentException(
+                                        "the requested owner " + node + " was not queried");
+                            }
+                            return state.node().value();
+                        })
                         .sorted()
                         .collect(Collectors.joining(" "));
         return new FormationDecision.Form(

@@ -108,10 +108,9 @@ sealed interface OwnerCondition {
     private static Optional<OwnerState.Owner> findAtOtherAddress(
             OwnerState.Owner owner, CommittedOwners current, Map<String, OwnerState> states) {
         return states.entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getValue().node().equals(owner.node())
-                                        && current.group().equals(entry.getValue().group()))
+                .filter(entry ->
+                        entry.getValue().node().equals(owner.node())
+                                && current.group().equals(entry.getValue().group()))
                 .map(entry -> new OwnerState.Owner(owner.node(), entry.getKey()))
                 .findFirst();
     }

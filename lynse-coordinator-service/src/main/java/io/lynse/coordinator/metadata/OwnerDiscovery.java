@@ -269,10 +269,9 @@ public final class OwnerDiscovery {
         }
         if (confirmed == null) return;
         RollbackDetector.detect(cached, confirmed.image(), cache.path())
-                .ifPresent(
-                        rollback -> {
-                            throw new MetadataRollbackException(rollback);
-                        });
+                .ifPresent(rollback -> {
+                    throw new MetadataRollbackException(rollback);
+                });
     }
 
     private record Round(FormationDecision formation, Map<NodeAddress, LynseError> failures) {}

@@ -51,10 +51,9 @@ final class OwnerRepairPolicy {
             conditions.put(owner, OwnerCondition.of(owner, current, states));
         }
         var problems = new ArrayList<Problem>();
-        conditions.forEach(
-                (owner, condition) ->
-                        describeProblem(owner, condition, current.isSingle(), advice)
-                                .ifPresent(problems::add));
+        conditions.forEach((owner, condition) ->
+                describeProblem(owner, condition, current.isSingle(), advice)
+                        .ifPresent(problems::add));
         boolean incomplete = current.owners().size() % 2 == 0;
         if (incomplete) {
             problems.add(
@@ -89,10 +88,9 @@ final class OwnerRepairPolicy {
     static boolean hasHealthyMajority(CommittedOwners current, Map<String, OwnerState> states) {
         long healthy =
                 current.owners().stream()
-                        .filter(
-                                owner ->
-                                        OwnerCondition.of(owner, current, states)
-                                                instanceof OwnerCondition.Healthy)
+                        .filter(owner ->
+                                OwnerCondition.of(owner, current, states)
+                                        instanceof OwnerCondition.Healthy)
                         .count();
         return healthy > current.owners().size() / 2;
     }

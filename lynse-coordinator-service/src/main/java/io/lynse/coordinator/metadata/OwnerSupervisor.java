@@ -150,12 +150,11 @@ public final class OwnerSupervisor implements AutoCloseable {
     private LeaseEpoch requireLease() {
         return heldLease
                 .get()
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        new LynseError.Unavailable(
-                                                "no active coordinator leader is available",
-                                                CALL_TIMEOUT)));
+                .orElseThrow(() ->
+                        new LynseException(
+                                new LynseError.Unavailable(
+                                        "no active coordinator leader is available",
+                                        CALL_TIMEOUT)));
     }
 
     /** Acquires the change lock, or fails at the deadline. */
@@ -391,10 +390,9 @@ public final class OwnerSupervisor implements AutoCloseable {
         Map<NodeAddress, @Nullable OwnerState> responses =
                 FanOut.callAll(nodes, node -> query(node, deadline));
         var states = new LinkedHashMap<String, OwnerState>();
-        responses.forEach(
-                (node, state) -> {
-                    if (state != null) states.put(node.grpcAddress(), state);
-                });
+        responses.forEach((node, state) -> {
+            if (state != null) states.put(node.grpcAddress(), state);
+        });
         return states;
     }
 
@@ -438,14 +436,13 @@ public final class OwnerSupervisor implements AutoCloseable {
                 .filter(node -> node.grpcAddress().equals(owner.address()))
                 .findFirst()
                 .map(clients)
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        new LynseError.Unavailable(
-                                                "the metadata owner at "
-                                                        + owner.address()
-                                                        + " is not a known node of this cluster",
-                                                CALL_TIMEOUT)));
+                .orElseThrow(() ->
+                        new LynseException(
+                                new LynseError.Unavailable(
+                                        "the metadata owner at "
+                                                + owner.address()
+                                                + " is not a known node of this cluster",
+                                        CALL_TIMEOUT)));
     }
 
     @Override

@@ -55,26 +55,24 @@ record OwnerSurvey(
 
     String describePending(List<NodeAddress> pending) {
         return pending.stream()
-                .map(
-                        node ->
-                                failures.get(node) instanceof LynseError failure
-                                        ? failure.message()
-                                        : node + " has not loaded the metadata yet")
+                .map(node ->
+                        failures.get(node) instanceof LynseError failure
+                                ? failure.message()
+                                : node + " has not loaded the metadata yet")
                 .collect(Collectors.joining("; "));
     }
 
     /** Describes every node, for error messages. */
     String describe() {
         var descriptions = new ArrayList<String>();
-        states.forEach(
-                (node, state) ->
-                        descriptions.add(
-                                state == null
-                                        ? describePending(List.of(node))
-                                        : node
-                                                + (state.group() == null
-                                                        ? " stores no metadata"
-                                                        : " is " + state.role())));
+        states.forEach((node, state) ->
+                descriptions.add(
+                        state == null
+                                ? describePending(List.of(node))
+                                : node
+                                        + (state.group() == null
+                                                ? " stores no metadata"
+                                                : " is " + state.role())));
         return String.join("; ", descriptions);
     }
 }

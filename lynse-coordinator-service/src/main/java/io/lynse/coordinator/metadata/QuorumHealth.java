@@ -150,11 +150,10 @@ public record QuorumHealth(
         // The owner's data directory may have moved to another node's address.
         boolean lost =
                 survey.states().values().stream()
-                        .noneMatch(
-                                other ->
-                                        other != null
-                                                && other.node().equals(owner)
-                                                && other.group() != null);
+                        .noneMatch(other ->
+                                other != null
+                                        && other.node().equals(owner)
+                                        && other.group() != null);
         return new Owner(
                 address,
                 owner,
@@ -235,10 +234,9 @@ public record QuorumHealth(
         if (owners.isEmpty() || hasQuorum()) return Optional.empty();
         List<String> missing =
                 owners.stream()
-                        .filter(
-                                owner ->
-                                        owner.role() == RaftRole.NONE
-                                                && owner.errorCode() == ReasonCode.NONE)
+                        .filter(owner ->
+                                owner.role() == RaftRole.NONE
+                                        && owner.errorCode() == ReasonCode.NONE)
                         .map(owner -> owner.address().uri())
                         .toList();
         if (owners.size() - missing.size() >= quorum()) return Optional.empty();

@@ -67,16 +67,9 @@ final class QuorumMonitor implements AutoCloseable {
         this.health =
                 new QuorumHealth(
                         owners.stream()
-                                .map(
-                                        owner ->
-                                                new QuorumHealth.Owner(
-                                                        owner,
-                                                        null,
-                                                        RaftRole.NONE,
-                                                        0,
-                                                        0,
-                                                        null,
-                                                        false))
+                                .map(owner ->
+                                        new QuorumHealth.Owner(
+                                                owner, null, RaftRole.NONE, 0, 0, null, false))
                                 .toList(),
                         null);
         task.startNow();

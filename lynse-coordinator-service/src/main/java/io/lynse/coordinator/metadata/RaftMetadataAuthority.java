@@ -204,12 +204,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                                             "an owner of a formed cluster has its image"));
                         });
         rollback.check(confirmed.before(), confirmed.image());
-        return advance(
-                        now ->
-                                now.advanceTo(
-                                        confirmed.position(),
-                                        confirmed.entryId(),
-                                        confirmed.image()))
+        return advance(now ->
+                        now.advanceTo(confirmed.position(), confirmed.entryId(), confirmed.image()))
                 .image();
     }
 
@@ -402,16 +398,12 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                                 update -> {
                                     owners.setFollowed(owner);
                                     ImageFollower next =
-                                            advance(
-                                                    now ->
-                                                            now.apply(update)
-                                                                    .orElseThrow(
-                                                                            () ->
-                                                                                    now
-                                                                                                    .partlyIncludes(
-                                                                                                            update)
-                                                                                            ? new Overtaken()
-                                                                                            : discontinuity()));
+                                            advance(now ->
+                                                    now.apply(update)
+                                                            .orElseThrow(() ->
+                                                                    now.partlyIncludes(update)
+                                                                            ? new Overtaken()
+                                                                            : discontinuity()));
                                     if (next.position() > 0) rollback.clear();
                                 });
             } catch (Overtaken _) {

@@ -103,48 +103,44 @@ final class RecoveryPolicy {
                                 .collect(Collectors.joining(" ", " ", ""));
         UUID group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8));
         var byAddress = new HashMap<String, OwnerState>();
-        responses.forEach(
-                (address, response) -> {
-                    if (response.owner() != null) {
-                        byAddress.put(address.grpcAddress(), response.owner());
-                    }
-                });
+        responses.forEach((address, response) -> {
+            if (response.owner() != null) {
+                byAddress.put(address.grpcAddress(), response.owner());
+            }
+        });
         var joining = new ArrayList<NodeAddress>();
-        responses.forEach(
-                (address, response) -> {
-                    OwnerState state =
-                            response.owner() == null
-                                    ? null
-                                    : response.owner().withoutLeftovers(byAddress);
-                    if (response.rejection() != null) {
-                        problems.add(address + ": " + response.rejection());
-                    } else if (state == null) {
-                        problems.add(
-                                address
-                                        + " did not respond and may still store the metadata. Start"
-                                        + " it or, if its machine is permanently lost, start an"
-                                        + " empty node at this address");
-                    } else if (state.group() == null) {
-                        if (wanted.contains(address)) joining.add(address);
-                    } else if (!state.group().equals(group)) {
-                        problems.add(
-                                address
-                                        + " still stores the metadata of "
-                                        + (state.clusterId() == null
-                                                ? "an unknown cluster"
-                                                : "cluster " + state.clusterId())
-                                        + ": start a majority of that cluster's owners; or, if they"
-                                        + " are permanently lost or were restored to an older"
-                                        + " state, stop this node, move the metadata directory out"
-                                        + " of its --data-dir, and start it again");
-                    } else if (state.clusterId() != null) {
-                        problems.add(
-                                address
-                                        + " already stores the metadata that was recovered from"
-                                        + " this cache: recovery is complete, so start the"
-                                        + " coordinator");
-                    }
-                });
+        responses.forEach((address, response) -> {
+            OwnerState state =
+                    response.owner() == null ? null : response.owner().withoutLeftovers(byAddress);
+            if (response.rejection() != null) {
+                problems.add(address + ": " + response.rejection());
+            } else if (state == null) {
+                problems.add(
+                        address
+                                + " did not respond and may still store the metadata. Start"
+                                + " it or, if its machine is permanently lost, start an"
+                                + " empty node at this address");
+            } else if (state.group() == null) {
+                if (wanted.contains(address)) joining.add(address);
+            } else if (!state.group().equals(group)) {
+                problems.add(
+                        address
+                                + " still stores the metadata of "
+                                + (state.clusterId() == null
+                                        ? "an unknown cluster"
+                                        : "cluster " + state.clusterId())
+                                + ": start a majority of that cluster's owners; or, if they"
+                                + " are permanently lost or were restored to an older"
+                                + " state, stop this node, move the metadata directory out"
+                                + " of its --data-dir, and start it again");
+            } else if (state.clusterId() != null) {
+                problems.add(
+                        address
+                                + " already stores the metadata that was recovered from"
+                                + " this cache: recovery is complete, so start the"
+                                + " coordinator");
+            }
+        });
         for (ShardGroupImage shardGroup : cached.groups().values()) {
             for (MemberImage member : shardGroup.members()) {
                 NodeResponse response = responses.get(NodeAddress.parse(member.uri()));

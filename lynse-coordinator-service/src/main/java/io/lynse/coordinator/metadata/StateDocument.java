@@ -84,12 +84,11 @@ public final class StateDocument {
                     "dropped_ids", image.drops().ids().stream().map(CollectionId::value).toList());
         var collections = new TreeMap<String, Object>();
         image.collections()
-                .forEach(
-                        (name, collection) -> {
-                            Map<String, @Nullable Object> entry = collection(collection, false);
-                            putCompact(entry, collection.table());
-                            collections.put(name, entry);
-                        });
+                .forEach((name, collection) -> {
+                    Map<String, @Nullable Object> entry = collection(collection, false);
+                    putCompact(entry, collection.table());
+                    collections.put(name, entry);
+                });
         document.put("collections", collections);
         return document;
     }
@@ -303,13 +302,12 @@ public final class StateDocument {
                 text.equals("async")
                         ? ReplicaState.STALE
                         : ReplicaState.named(text)
-                                .orElseThrow(
-                                        () ->
-                                                state.invalid(
-                                                        "expected active, stale, syncing or async,"
-                                                                + " got '"
-                                                                + text
-                                                                + "'")));
+                                .orElseThrow(() ->
+                                        state.invalid(
+                                                "expected active, stale, syncing or async,"
+                                                        + " got '"
+                                                        + text
+                                                        + "'")));
     }
 
     private static MemberImage member(ConfigValue uri, ConfigValue nodeId) {
@@ -346,13 +344,9 @@ public final class StateDocument {
                 mode == null
                         ? null
                         : IndexMode.parse(mode)
-                                .orElseThrow(
-                                        () ->
-                                                entry.get("index_mode")
-                                                        .invalid(
-                                                                "unknown index mode '"
-                                                                        + mode
-                                                                        + "'")),
+                                .orElseThrow(() ->
+                                        entry.get("index_mode")
+                                                .invalid("unknown index mode '" + mode + "'")),
                 parametersText == null ? CollectionImage.NO_PARAMETERS : parametersText,
                 table(entry, groups),
                 entry.get("next_id").integer(0L),

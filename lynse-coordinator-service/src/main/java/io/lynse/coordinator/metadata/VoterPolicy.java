@@ -61,12 +61,11 @@ final class VoterPolicy {
         List<Owner> staying =
                 current.owners().stream()
                         .filter(voter -> eligible.stream().anyMatch(host -> isAt(host, voter)))
-                        .filter(
-                                voter ->
-                                        unresponsiveFor
-                                                        .getOrDefault(voter, Duration.ZERO)
-                                                        .compareTo(REPLACE_AFTER)
-                                                < 0)
+                        .filter(voter ->
+                                unresponsiveFor
+                                                .getOrDefault(voter, Duration.ZERO)
+                                                .compareTo(REPLACE_AFTER)
+                                        < 0)
                         .toList();
         List<Owner> spares = spares(current, states, eligible, staying);
         Diagnosis repair =
@@ -102,10 +101,9 @@ final class VoterPolicy {
                     eligible.stream()
                             .filter(host -> canBecomeVoter(host, current, states))
                             .filter(host -> countOnMachine(others, host, states) < sharing)
-                            .filter(
-                                    host ->
-                                            countInZone(others, host.zone())
-                                                    <= countInZone(others, voter.zone()))
+                            .filter(host ->
+                                    countInZone(others, host.zone())
+                                            <= countInZone(others, voter.zone()))
                             .toList();
             if (better.isEmpty()) continue;
             Owner spare = bySpread(better, others, states).getFirst();
@@ -183,9 +181,8 @@ final class VoterPolicy {
             HostImage best =
                     remaining.stream()
                             .min(
-                                    Comparator.comparingLong(
-                                                    (HostImage host) ->
-                                                            countInZone(selected, host.zone()))
+                                    Comparator.comparingLong((HostImage host) ->
+                                                    countInZone(selected, host.zone()))
                                             .thenComparingLong(
                                                     host -> countOnMachine(selected, host, states))
                                             .thenComparing(HostImage::name))
@@ -221,11 +218,10 @@ final class VoterPolicy {
     private static List<HostImage> healthyVoters(
             CommittedOwners current, Map<String, OwnerState> states, List<HostImage> eligible) {
         return eligible.stream()
-                .filter(
-                        host ->
-                                current.owners().contains(voterAt(host))
-                                        && OwnerCondition.of(voterAt(host), current, states)
-                                                instanceof OwnerCondition.Healthy)
+                .filter(host ->
+                        current.owners().contains(voterAt(host))
+                                && OwnerCondition.of(voterAt(host), current, states)
+                                        instanceof OwnerCondition.Healthy)
                 .toList();
     }
 

@@ -102,38 +102,37 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
             return;
         }
         client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .whenComplete(
-                        (response, failure) -> {
-                            inFlight.release();
-                            if (failure != null) {
-                                log.atDebug()
-                                        .addKeyValue("coordinator", uri)
-                                        .addKeyValue("reason", failure.toString())
-                                        .log("failed to send a message to a coordinator");
-                            } else if (response.headers()
-                                    .firstValue(CertificateRejection.HEADER)
-                                    .isPresent()) {
-                                log.atWarn()
-                                        .addKeyValue("coordinator", uri)
-                                        .addKeyValue(
-                                                "reason",
-                                                response.headers()
-                                                        .firstValue(CertificateRejection.HEADER)
-                                                        .orElseThrow())
-                                        .log(
-                                                "a coordinator rejected this coordinator's TLS"
-                                                    + " certificate; check --tls-certificate and"
-                                                    + " --tls-authority");
-                            } else if (response.statusCode() / 100 != 2) {
-                                log.atWarn()
-                                        .addKeyValue("coordinator", uri)
-                                        .addKeyValue("status", response.statusCode())
-                                        .log(
-                                                "a coordinator rejected a message; all coordinators"
-                                                        + " need the same --api-key and"
-                                                        + " --shard-api-key");
-                            }
-                        });
+                .whenComplete((response, failure) -> {
+                    inFlight.release();
+                    if (failure != null) {
+                        log.atDebug()
+                                .addKeyValue("coordinator", uri)
+                                .addKeyValue("reason", failure.toString())
+                                .log("failed to send a message to a coordinator");
+                    } else if (response.headers()
+                            .firstValue(CertificateRejection.HEADER)
+                            .isPresent()) {
+                        log.atWarn()
+                                .addKeyValue("coordinator", uri)
+                                .addKeyValue(
+                                        "reason",
+                                        response.headers()
+                                                .firstValue(CertificateRejection.HEADER)
+                                                .orElseThrow())
+                                .log(
+                                        "a coordinator rejected this coordinator's TLS"
+                                                + " certificate; check --tls-certificate and"
+                                                + " --tls-authority");
+                    } else if (response.statusCode() / 100 != 2) {
+                        log.atWarn()
+                                .addKeyValue("coordinator", uri)
+                                .addKeyValue("status", response.statusCode())
+                                .log(
+                                        "a coordinator rejected a message; all coordinators"
+                                                + " need the same --api-key and"
+                                                + " --shard-api-key");
+                    }
+                });
     }
 
     /** Reads the log settings of the other coordinators in parallel, and omits those that fail. */
@@ -179,15 +178,14 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
     private CompletableFuture<HttpResponse<byte[]>> call(
             String method, String url, int bytesMax, Duration timeout, String... headers) {
         return CompletableFuture.completedFuture(url)
-                .thenCompose(
-                        _ ->
-                                client.sendAsync(
-                                        request(url, headers)
-                                                .timeout(timeout)
-                                                .method(method, HttpRequest.BodyPublishers.noBody())
-                                                .build(),
-                                        HttpResponse.BodyHandlers.limiting(
-                                                HttpResponse.BodyHandlers.ofByteArray(), bytesMax)))
+                .thenCompose(_ ->
+                        client.sendAsync(
+                                request(url, headers)
+                                        .timeout(timeout)
+                                        .method(method, HttpRequest.BodyPublishers.noBody())
+                                        .build(),
+                                HttpResponse.BodyHandlers.limiting(
+                                        HttpResponse.BodyHandlers.ofByteArray(), bytesMax)))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 

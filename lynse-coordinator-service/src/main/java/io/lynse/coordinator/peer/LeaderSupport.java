@@ -43,10 +43,9 @@ public final class LeaderSupport {
     /** A current leader also names the outdated shard nodes in its refusal. */
     private static boolean hasCurrentLeader(ClusterImage image) {
         return image.coordinators().values().stream()
-                .anyMatch(
-                        each ->
-                                each.process().equals(image.lease().holder())
-                                        && each.formatLevel() >= FormatLevel.CURRENT.number());
+                .anyMatch(each ->
+                        each.process().equals(image.lease().holder())
+                                && each.formatLevel() >= FormatLevel.CURRENT.number());
     }
 
     static void require(ClusterImage image, FormatLevel level, String feature) {
@@ -59,11 +58,10 @@ public final class LeaderSupport {
         String outdated =
                 image.coordinators().values().stream()
                         .filter(each -> each.formatLevel() < level.number())
-                        .map(
-                                each ->
-                                        "the coordinator "
-                                                + each.uri()
-                                                + " runs an older version; upgrade that node")
+                        .map(each ->
+                                "the coordinator "
+                                        + each.uri()
+                                        + " runs an older version; upgrade that node")
                         .distinct()
                         .collect(Collectors.joining("; "));
         if (!outdated.isEmpty()) throw unsupported(feature, outdated);

@@ -61,18 +61,16 @@ public final class PeerQueries implements QueryPeers {
     /** Finds the query first, so that only its process receives and audits the cancellation. */
     @Override
     public Replies<String> cancel(String id, Viewer viewer) {
-        return callAll(
-                uri ->
-                        queriesOf(uri, viewer)
-                                .thenCompose(listed -> cancelIfListed(uri, listed, id, viewer)));
+        return callAll(uri ->
+                queriesOf(uri, viewer)
+                        .thenCompose(listed -> cancelIfListed(uri, listed, id, viewer)));
     }
 
     @Override
     public Replies<Map<String, Object>> usage(Viewer viewer) {
-        return callAll(
-                uri ->
-                        call("GET", uri + UsageController.PATH, viewer)
-                                .thenApply(response -> rows(response, "usage")));
+        return callAll(uri ->
+                call("GET", uri + UsageController.PATH, viewer)
+                        .thenApply(response -> rows(response, "usage")));
     }
 
     /** Throws if the queries of other keys may have displaced the viewer's from a full list. */
@@ -105,11 +103,10 @@ public final class PeerQueries implements QueryPeers {
             String uri, List<Map<String, Object>> listed, String id, Viewer viewer) {
         if (!mayCancel(listed, id, viewer)) return CompletableFuture.completedFuture(List.of());
         return call("DELETE", uri + QueryListController.PATH + "/" + id, viewer)
-                .thenApply(
-                        response ->
-                                response.statusCode() == 404
-                                        ? List.of()
-                                        : List.of(data(response).required("node").asString()));
+                .thenApply(response ->
+                        response.statusCode() == 404
+                                ? List.of()
+                                : List.of(data(response).required("node").asString()));
     }
 
     private CompletableFuture<List<Map<String, Object>>> queriesOf(String uri, Viewer viewer) {
@@ -141,12 +138,11 @@ public final class PeerQueries implements QueryPeers {
         for (String uri : namesByUri.keySet()) calls.put(uri, request.apply(uri));
         var values = new ArrayList<T>();
         var unreachable = new ArrayList<String>();
-        calls.forEach(
-                (uri, call) -> {
-                    if (call.handle((_, failure) -> failure == null).join())
-                        values.addAll(call.resultNow());
-                    else unreachable.add(namesByUri.getOrDefault(uri, uri));
-                });
+        calls.forEach((uri, call) -> {
+            if (call.handle((_, failure) -> failure == null).join())
+                values.addAll(call.resultNow());
+            else unreachable.add(namesByUri.getOrDefault(uri, uri));
+        });
         return new Replies<>(values, unreachable);
     }
 }

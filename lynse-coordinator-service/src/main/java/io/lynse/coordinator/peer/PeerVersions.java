@@ -46,9 +46,8 @@ public final class PeerVersions implements AutoCloseable {
     public Map<String, String> of(List<CoordinatorImage> coordinators) {
         var versions = new TreeMap<String, String>();
         results(coordinators)
-                .forEach(
-                        (uri, result) ->
-                                result.join().ifPresent(found -> versions.put(uri, found)));
+                .forEach((uri, result) ->
+                        result.join().ifPresent(found -> versions.put(uri, found)));
         return versions;
     }
 

@@ -53,11 +53,10 @@ public final class SettingsReportJson {
                         : null,
                 in.path("task_failures")
                         .valueStream()
-                        .map(
-                                each ->
-                                        new TaskFailure(
-                                                each.required("task").stringValue(),
-                                                each.required("exception").stringValue()))
+                        .map(each ->
+                                new TaskFailure(
+                                        each.required("task").stringValue(),
+                                        each.required("exception").stringValue()))
                         .toList(),
                 new CredentialStatus(
                         in.path("keys_failure").asString(""),

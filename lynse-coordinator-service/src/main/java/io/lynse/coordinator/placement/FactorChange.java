@@ -126,11 +126,10 @@ public record FactorChange(
         return view.hosts().stream()
                 .filter(host -> host.draining() && !view.membersOn(host).isEmpty())
                 .findFirst()
-                .map(
-                        host ->
-                                new LynseError.Conflict(
-                                        "cannot raise the replication factor to %d: the drain of node %s could not finish, because the number of remaining ingest nodes is %d. Add a node, wait for the drain, or cancel it."
-                                                .formatted(factor, host.name(), eligible)));
+                .map(host ->
+                        new LynseError.Conflict(
+                                "cannot raise the replication factor to %d: the drain of node %s could not finish, because the number of remaining ingest nodes is %d. Add a node, wait for the drain, or cancel it."
+                                        .formatted(factor, host.name(), eligible)));
     }
 
     /** Returns whether the hosts and their disks can hold all members. */

@@ -285,10 +285,8 @@ public final class HostMonitor implements AutoCloseable {
         var digests = new HashMap<String, Long>();
         for (HostImage host : hosts) {
             contact(host)
-                    .filter(
-                            contact ->
-                                    contact.liveness() == HostLiveness.UP
-                                            && contact.failure().isEmpty())
+                    .filter(contact ->
+                            contact.liveness() == HostLiveness.UP && contact.failure().isEmpty())
                     .map(HostContact::status)
                     .map(HostStatus::membersDigest)
                     .ifPresent(digest -> digests.put(host.name(), digest));
@@ -300,11 +298,10 @@ public final class HostMonitor implements AutoCloseable {
     private boolean isRaftLeader(@Nullable HostImage host) {
         return host != null
                 && authority.quorumHealth().owners().stream()
-                        .anyMatch(
-                                owner ->
-                                        owner.isHealthy()
-                                                && owner.role() == RaftRole.LEADER
-                                                && host.nodeId().equals(owner.node()));
+                        .anyMatch(owner ->
+                                owner.isHealthy()
+                                        && owner.role() == RaftRole.LEADER
+                                        && host.nodeId().equals(owner.node()));
     }
 
     /** Returns the members that are broken and not recovering, although their hosts are up. */

@@ -25,16 +25,14 @@ public final class HostRemovalPolicy {
     public static Optional<LynseError> checkDrain(
             PlacementView view, MetadataVoters voters, HostImage host) {
         return checkMembersCanMove(view, host)
-                .or(
-                        () ->
-                                voteObstacle(view, voters, host)
-                                        .flatMap(
-                                                obstacle ->
-                                                        conflict(
-                                                                "cannot drain node "
-                                                                        + host.name()
-                                                                        + ": "
-                                                                        + obstacle)));
+                .or(() ->
+                        voteObstacle(view, voters, host)
+                                .flatMap(obstacle ->
+                                        conflict(
+                                                "cannot drain node "
+                                                        + host.name()
+                                                        + ": "
+                                                        + obstacle)));
     }
 
     /**
@@ -165,14 +163,12 @@ public final class HostRemovalPolicy {
                         .collect(Collectors.toSet());
         return seeds.entrySet().stream()
                 .filter(other -> !other.getKey().equals(host.name()))
-                .filter(
-                        other ->
-                                other.getValue().stream().anyMatch(address(host)::equalsIgnoreCase))
-                .filter(
-                        other ->
-                                other.getValue().stream()
-                                        .map(seed -> seed.toLowerCase(Locale.ROOT))
-                                        .noneMatch(remaining::contains))
+                .filter(other ->
+                        other.getValue().stream().anyMatch(address(host)::equalsIgnoreCase))
+                .filter(other ->
+                        other.getValue().stream()
+                                .map(seed -> seed.toLowerCase(Locale.ROOT))
+                                .noneMatch(remaining::contains))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();

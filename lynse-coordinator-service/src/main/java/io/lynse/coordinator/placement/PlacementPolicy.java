@@ -98,13 +98,12 @@ public final class PlacementPolicy {
             return Optional.empty();
         long bytes = disks.bytesOf(group.id());
         return view.freeHosts(group).stream()
-                .map(
-                        host ->
-                                new SpaceShortage(
-                                        group.id(),
-                                        bytes,
-                                        host.name(),
-                                        bytes - disks.spareBytes(host).orElseThrow()))
+                .map(host ->
+                        new SpaceShortage(
+                                group.id(),
+                                bytes,
+                                host.name(),
+                                bytes - disks.spareBytes(host).orElseThrow()))
                 .min(Comparator.comparingLong(SpaceShortage::missingBytes));
     }
 
@@ -154,21 +153,16 @@ public final class PlacementPolicy {
         return view.members(group).stream()
                 .filter(member -> !retained.contains(member))
                 .filter(member -> !(member.inSync() && view.hasFailed(member)))
-                .filter(
-                        member ->
-                                view.reliableWithout(member) >= requiredMembers()
-                                        || isUnneededFill(member, retained)
-                                        || blocksItsReplacement(group, member))
+                .filter(member ->
+                        view.reliableWithout(member) >= requiredMembers()
+                                || isUnneededFill(member, retained)
+                                || blocksItsReplacement(group, member))
                 .min(Comparator.comparing(PlacedMember::primary))
-                .flatMap(
-                        member ->
-                                member.primary()
-                                        ? primaries.evacuate(member)
-                                        : Optional.of(
-                                                new Retire(
-                                                        group.id(),
-                                                        member.uri(),
-                                                        group.version())));
+                .flatMap(member ->
+                        member.primary()
+                                ? primaries.evacuate(member)
+                                : Optional.of(
+                                        new Retire(group.id(), member.uri(), group.version())));
     }
 
     /** Below format level 9, an operator can set the minimum above the replication factor. */

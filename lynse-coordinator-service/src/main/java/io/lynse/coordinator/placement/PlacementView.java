@@ -106,10 +106,9 @@ public record PlacementView(
     /** Returns the hosted members of a group, starting with the primary. */
     public List<PlacedMember> members(ShardGroupImage group) {
         return group.members().stream()
-                .flatMap(
-                        member ->
-                                topology().hostOf(member.uri()).stream()
-                                        .map(host -> placed(group, member, host)))
+                .flatMap(member ->
+                        topology().hostOf(member.uri()).stream()
+                                .map(host -> placed(group, member, host)))
                 .toList();
     }
 
@@ -209,9 +208,8 @@ public record PlacementView(
                         .filter(this::keeps)
                         .map(member -> image.group(member.group()))
                         .filter(group -> group.members().size() <= topology().replicationFactor())
-                        .anyMatch(
-                                group ->
-                                        hasResponsivePrimary(group) && !freeHosts(group).isEmpty());
+                        .anyMatch(group ->
+                                hasResponsivePrimary(group) && !freeHosts(group).isEmpty());
     }
 
     /** Returns the available hosts that have no member of the group. */

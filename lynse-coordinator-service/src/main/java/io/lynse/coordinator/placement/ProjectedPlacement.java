@@ -113,17 +113,15 @@ final class ProjectedPlacement {
         int targetLoad = load(target) + disks.weight(group, target);
         return membersOf(group).stream()
                 .map(PlacedMember::host)
-                .map(
-                        source -> {
-                            boolean redundant =
-                                    sharesZone(group, source) || sameZone(source, target);
-                            return new Gain(
-                                    (redundant ? 1 : 0) - zoneCost,
-                                    view.sameMachine(source, target)
-                                            ? 0
-                                            : membersOnMachine(group, source) - machineCost,
-                                    load(source) - targetLoad - LOAD_MARGIN);
-                        })
+                .map(source -> {
+                    boolean redundant = sharesZone(group, source) || sameZone(source, target);
+                    return new Gain(
+                            (redundant ? 1 : 0) - zoneCost,
+                            view.sameMachine(source, target)
+                                    ? 0
+                                    : membersOnMachine(group, source) - machineCost,
+                            load(source) - targetLoad - LOAD_MARGIN);
+                })
                 .max(Comparator.naturalOrder())
                 .orElse(Gain.NONE);
     }
@@ -149,9 +147,8 @@ final class ProjectedPlacement {
 
     /** Orders by placement quality first, and then by how cheap the removal is. */
     private Comparator<PlacedMember> worstPlacedLast() {
-        return Comparator.comparing(
-                        (PlacedMember member) ->
-                                view.livenessOf(member.host()) == HostLiveness.ABSENT)
+        return Comparator.comparing((PlacedMember member) ->
+                        view.livenessOf(member.host()) == HostLiveness.ABSENT)
                 .thenComparing(member -> sharesZone(member.group(), member.host()))
                 .thenComparingInt(member -> membersOnMachine(member.group(), member.host()))
                 .thenComparingInt(member -> load(member.host()))

@@ -24,12 +24,11 @@ public record SpaceShortage(ShardGroupId group, long groupBytes, String host, lo
         return PlacementPolicy.shortages(view).stream()
                 .filter(shortage -> groups.contains(shortage.group()))
                 .findFirst()
-                .map(
-                        shortage ->
-                                "no other node has the disk space for shard group %s; %s lacks %d MiB. Keep the node running, and add a node or free disk space."
-                                        .formatted(
-                                                shortage.group(),
-                                                shortage.host(),
-                                                Math.ceilDiv(shortage.missingBytes(), 1 << 20)));
+                .map(shortage ->
+                        "no other node has the disk space for shard group %s; %s lacks %d MiB. Keep the node running, and add a node or free disk space."
+                                .formatted(
+                                        shortage.group(),
+                                        shortage.host(),
+                                        Math.ceilDiv(shortage.missingBytes(), 1 << 20)));
     }
 }

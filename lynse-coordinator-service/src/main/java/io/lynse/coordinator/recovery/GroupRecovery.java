@@ -42,11 +42,9 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
     static GroupRecovery decide(
             ShardGroupImage group, long nextSerial, Map<String, MemberLog> reports) {
         var survivors = new TreeMap<String, MemberLog>();
-        reports.forEach(
-                (uri, log) -> {
-                    if (log.hasUsableLog() && belongs(group, nextSerial, uri, log))
-                        survivors.put(uri, log);
-                });
+        reports.forEach((uri, log) -> {
+            if (log.hasUsableLog() && belongs(group, nextSerial, uri, log)) survivors.put(uri, log);
+        });
         if (survivors.isEmpty()) return new GroupRecovery(null, false);
         Epoch seen =
                 reports.values().stream()
@@ -62,23 +60,20 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
                 seen.equals(group.epoch())
                         && inSync.stream()
                                 .map(survivors::get)
-                                .anyMatch(
-                                        log ->
-                                                log != null
-                                                        && log.isIntact()
-                                                        && log.last().compareTo(committed) >= 0
-                                                        && log.last().compareTo(group.floorLsn())
-                                                                >= 0);
+                                .anyMatch(log ->
+                                        log != null
+                                                && log.isIntact()
+                                                && log.last().compareTo(committed) >= 0
+                                                && log.last().compareTo(group.floorLsn()) >= 0);
         // A serving primary comes first, because the logs are read while it appends to them.
         Map.Entry<String, MemberLog> best =
                 Collections.max(
                         survivors.entrySet(),
                         Map.Entry.<String, MemberLog>comparingByValue(
-                                        Comparator.comparing(
-                                                        (MemberLog log) ->
-                                                                log.leads()
-                                                                        && log.isIntact()
-                                                                        && log.seen().equals(seen))
+                                        Comparator.comparing((MemberLog log) ->
+                                                        log.leads()
+                                                                && log.isIntact()
+                                                                && log.seen().equals(seen))
                                                 .thenComparing(
                                                         log -> preferIntact && log.isIntact())
                                                 .thenComparing(
@@ -99,13 +94,12 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
                 seen.equals(group.epoch())
                         && best.getValue().isIntact()
                         && survivors.entrySet().stream()
-                                .anyMatch(
-                                        member ->
-                                                inSync.contains(member.getKey())
-                                                        && member.getValue()
-                                                                        .last()
-                                                                        .compareTo(group.floorLsn())
-                                                                >= 0);
+                                .anyMatch(member ->
+                                        inSync.contains(member.getKey())
+                                                && member.getValue()
+                                                                .last()
+                                                                .compareTo(group.floorLsn())
+                                                        >= 0);
         return new GroupRecovery(
                 new MetadataRecord.PrimaryPromoted(
                         group.id(),
@@ -124,10 +118,9 @@ record GroupRecovery(MetadataRecord.@Nullable PrimaryPromoted promotion, boolean
         long serial = HostedUri.serial(HostedUri.parse(uri).orElseThrow().member()).orElse(0);
         return serial >= nextSerial
                 || group.members().stream()
-                        .anyMatch(
-                                member ->
-                                        member.uri().equals(uri)
-                                                && (!member.bound() || member.is(log.node())));
+                        .anyMatch(member ->
+                                member.uri().equals(uri)
+                                        && (!member.bound() || member.is(log.node())));
     }
 
     private static MemberImage image(Map.Entry<String, MemberLog> member) {

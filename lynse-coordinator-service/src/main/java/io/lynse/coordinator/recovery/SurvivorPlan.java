@@ -56,13 +56,12 @@ record SurvivorPlan(
     /** Returns the newest of a known image and the survivors' caches and Raft logs. */
     static ClusterImage newestImage(ClusterImage known, Collection<HostFinding> findings) {
         return findings.stream()
-                .flatMap(
-                        finding ->
-                                finding instanceof HostFinding.Survivor survivor
-                                        ? Stream.concat(
-                                                Stream.ofNullable(survivor.cached()),
-                                                Stream.ofNullable(survivor.logged()))
-                                        : Stream.empty())
+                .flatMap(finding ->
+                        finding instanceof HostFinding.Survivor survivor
+                                ? Stream.concat(
+                                        Stream.ofNullable(survivor.cached()),
+                                        Stream.ofNullable(survivor.logged()))
+                                : Stream.empty())
                 .filter(image -> image.clusterId().equals(known.clusterId()))
                 .reduce(known, (best, next) -> next.metaEpoch() > best.metaEpoch() ? next : best);
     }
@@ -73,11 +72,10 @@ record SurvivorPlan(
         return group.activeMembers().stream()
                 .filter(MemberImage::bound)
                 .map(MemberImage::uri)
-                .filter(
-                        uri ->
-                                findings.get(uri.substring(0, uri.lastIndexOf('/')))
-                                                instanceof HostFinding.Survivor host
-                                        && !host.members().containsKey(uri))
+                .filter(uri ->
+                        findings.get(uri.substring(0, uri.lastIndexOf('/')))
+                                        instanceof HostFinding.Survivor host
+                                && !host.members().containsKey(uri))
                 .toList();
     }
 
@@ -260,10 +258,9 @@ record SurvivorPlan(
                 survivors.stream()
                         .filter(survivor -> survivor.logged() != null)
                         .max(
-                                Comparator.comparingLong(
-                                                (HostFinding.Survivor survivor) ->
-                                                        Objects.requireNonNull(survivor.logged())
-                                                                .metaEpoch())
+                                Comparator.comparingLong((HostFinding.Survivor survivor) ->
+                                                Objects.requireNonNull(survivor.logged())
+                                                        .metaEpoch())
                                         .thenComparingLong(survivor -> survivor.owner().term())
                                         .thenComparingLong(survivor -> survivor.owner().applied()))
                         .map(HostFinding.Survivor::owner)

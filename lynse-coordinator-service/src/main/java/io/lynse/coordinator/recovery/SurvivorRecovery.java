@@ -86,12 +86,11 @@ public final class SurvivorRecovery {
         }
         Set<String> seedUris =
                 findings.keySet().stream()
-                        .filter(
-                                uri ->
-                                        seeds.stream()
-                                                .anyMatch(
-                                                        NodeAddress.parse(uri).grpcAddress()
-                                                                ::equalsIgnoreCase))
+                        .filter(uri ->
+                                seeds.stream()
+                                        .anyMatch(
+                                                NodeAddress.parse(uri).grpcAddress()
+                                                        ::equalsIgnoreCase))
                         .collect(Collectors.toSet());
         return new SurvivorRecovery(
                 clients, findings, base, SurvivorPlan.decide(base, findings, seedUris));
@@ -105,14 +104,13 @@ public final class SurvivorRecovery {
     /** Returns what the survey found at each host, one line each. */
     public List<String> findings() {
         return Objects.requireNonNull(base.topology()).hosts().values().stream()
-                .map(
-                        host ->
-                                "Node %s at %s: %s."
-                                        .formatted(
-                                                host.name(),
-                                                host.uri(),
-                                                Objects.requireNonNull(findings.get(host.uri()))
-                                                        .describe()))
+                .map(host ->
+                        "Node %s at %s: %s."
+                                .formatted(
+                                        host.name(),
+                                        host.uri(),
+                                        Objects.requireNonNull(findings.get(host.uri()))
+                                                .describe()))
                 .toList();
     }
 
@@ -142,20 +140,14 @@ public final class SurvivorRecovery {
         if (voterUri == null || !plan.refusals().isEmpty())
             throw new IllegalStateException("the recovery was refused");
         saved.save(base);
-        findings.forEach(
-                (uri, finding) -> {
-                    if (finding instanceof HostFinding.Survivor survivor) {
-                        survivor.owner()
-                                .raftGroup()
-                                .ifPresent(
-                                        group ->
-                                                clients.at(uri)
-                                                        .owner()
-                                                        .leave(
-                                                                group,
-                                                                Deadline.after(CALL_TIMEOUT)));
-                    }
-                });
+        findings.forEach((uri, finding) -> {
+            if (finding instanceof HostFinding.Survivor survivor) {
+                survivor.owner()
+                        .raftGroup()
+                        .ifPresent(group ->
+                                clients.at(uri).owner().leave(group, Deadline.after(CALL_TIMEOUT)));
+            }
+        });
         OwnerClient voter = clients.at(voterUri).owner();
         UUID group = UUID.randomUUID();
         var only =

@@ -186,11 +186,8 @@ public final class IncompleteShardMonitor implements AutoCloseable {
                 && now.collection(collection.id()).isPresent()
                 && collection.generations().stream()
                         .flatMap(generation -> generation.table().groups().stream())
-                        .allMatch(
-                                group ->
-                                        now.group(group)
-                                                .epoch()
-                                                .equals(before.group(group).epoch()));
+                        .allMatch(group ->
+                                now.group(group).epoch().equals(before.group(group).epoch()));
     }
 
     /**
@@ -238,11 +235,10 @@ public final class IncompleteShardMonitor implements AutoCloseable {
         for (CollectionImage collection : authority.image().catalog().switched()) {
             List<String> affected =
                     collection.table().groups().stream()
-                            .filter(
-                                    group ->
-                                            incomplete
-                                                    .getOrDefault(group, List.of())
-                                                    .contains(collection.id()))
+                            .filter(group ->
+                                    incomplete
+                                            .getOrDefault(group, List.of())
+                                            .contains(collection.id()))
                             .map(ShardGroupId::value)
                             .toList();
             if (!affected.isEmpty()) problems.add(problem(collection, affected));

@@ -178,13 +178,10 @@ public final class ReshardingRun {
 
     private Step afterPage(KeyKind kind, PageDiff diff) {
         if (kind == KeyKind.ROWS) rowsCompared += diff.compared();
-        return keepUp(
-                () -> {
-                    if (diff.last() != null) return compare(kind, diff.last());
-                    return kind == KeyKind.ROWS
-                            ? compare(KeyKind.BLOBS, null)
-                            : buildIndexes(targets);
-                });
+        return keepUp(() -> {
+            if (diff.last() != null) return compare(kind, diff.last());
+            return kind == KeyKind.ROWS ? compare(KeyKind.BLOBS, null) : buildIndexes(targets);
+        });
     }
 
     private Step buildIndexes(List<GenerationPart> pending) {
@@ -203,14 +200,13 @@ public final class ReshardingRun {
 
     private Step catchUp(int rounds) {
         stage = Stage.CATCHING_UP;
-        return copyChanges(
-                round -> {
-                    if (round.restarted()) return compareAll();
-                    if (round.more()) return catchUp(rounds);
-                    return backlog <= SMALL_ROUND_KEYS || rounds >= ROUNDS_MAX
-                            ? advance(copyVersion, Phase.SEALING, this::seal)
-                            : catchUp(rounds + 1);
-                });
+        return copyChanges(round -> {
+            if (round.restarted()) return compareAll();
+            if (round.more()) return catchUp(rounds);
+            return backlog <= SMALL_ROUND_KEYS || rounds >= ROUNDS_MAX
+                    ? advance(copyVersion, Phase.SEALING, this::seal)
+                    : catchUp(rounds + 1);
+        });
     }
 
     private Step seal(Resharding sealing) {
@@ -221,17 +217,13 @@ public final class ReshardingRun {
     }
 
     private Step drain(long version) {
-        return copyChanges(
-                round -> {
-                    if (round.restarted())
-                        return new Step.Failed("a primary changed during the switch");
-                    if (round.more()) return drain(version);
-                    // An open target rejects copies, so nothing changes it after the check.
-                    return new Step.SetAccess(
-                            targets,
-                            new CollectionAccess(Mode.OPEN, version),
-                            () -> verify(version));
-                });
+        return copyChanges(round -> {
+            if (round.restarted()) return new Step.Failed("a primary changed during the switch");
+            if (round.more()) return drain(version);
+            // An open target rejects copies, so nothing changes it after the check.
+            return new Step.SetAccess(
+                    targets, new CollectionAccess(Mode.OPEN, version), () -> verify(version));
+        });
     }
 
     private Step verify(long version) {
@@ -265,11 +257,10 @@ public final class ReshardingRun {
 
     private Step dropSource(Resharding uploaded) {
         stage = Stage.UPLOADING;
-        return new Step.UploadImage(
-                () -> {
-                    stage = Stage.GRACE_PERIOD;
-                    return new Step.AwaitGracePeriod(() -> finish(uploaded.version(), sources));
-                });
+        return new Step.UploadImage(() -> {
+            stage = Stage.GRACE_PERIOD;
+            return new Step.AwaitGracePeriod(() -> finish(uploaded.version(), sources));
+        });
     }
 
     /** Takes a new version, because restored groups can be ahead of the metadata. */
@@ -294,11 +285,10 @@ public final class ReshardingRun {
 
     /** Copies the pending changes between two long steps, so that their lists do not overflow. */
     private Step keepUp(Supplier<Step> then) {
-        return copyChanges(
-                round -> {
-                    if (round.restarted()) return compareAll();
-                    return round.more() ? keepUp(then) : then.get();
-                });
+        return copyChanges(round -> {
+            if (round.restarted()) return compareAll();
+            return round.more() ? keepUp(then) : then.get();
+        });
     }
 
     private Step copyChanges(Function<Round, Step> then) {

@@ -279,10 +279,9 @@ public final class ReshardingService {
             throw new LynseException(new LynseError.NotFound("database", name.database()));
         return Optional.ofNullable(image.collection(name))
                 .or(() -> image.collectionByAlias(name))
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        new LynseError.NotFound("collection", name.collection())));
+                .orElseThrow(() ->
+                        new LynseException(
+                                new LynseError.NotFound("collection", name.collection())));
     }
 
     private void lockStarts(Deadline deadline) {

@@ -50,12 +50,11 @@ public record ShardRepair(
             building.removeIf(shard -> calls.buildIndexes(shard, collection, nextStep()));
         // A group drops its old shard once its own shard is open, so this step comes last.
         plan.shards()
-                .forEach(
-                        (shard, access) ->
-                                calls.setAccess(
-                                        shard,
-                                        new CollectionAccess(Mode.OPEN, access.version() + 1),
-                                        nextStep()));
+                .forEach((shard, access) ->
+                        calls.setAccess(
+                                shard,
+                                new CollectionAccess(Mode.OPEN, access.version() + 1),
+                                nextStep()));
     }
 
     private void copy(Generation source, KeyKind kind) {
@@ -97,10 +96,8 @@ public record ShardRepair(
     private boolean isRoutedTo(Generation oldShard, RowId key) {
         return collection.generations().stream()
                 .filter(generation -> generation.id().equals(oldShard.id()))
-                .flatMap(
-                        generation ->
-                                RowPartition.of(collection.in(generation), Ids.of(List.of(key)))
-                                        .stream())
+                .flatMap(generation ->
+                        RowPartition.of(collection.in(generation), Ids.of(List.of(key))).stream())
                 .anyMatch(part -> oldShard.table().groups().contains(part.group()));
     }
 

@@ -49,23 +49,20 @@ public record ShardRepairPlan(
         Optional<Generation> source = IncompleteShards.source(collection, access);
         if (source.isPresent()) return new ShardRepairPlan(shards, List.of(source.get()), true);
         var remaining = new ArrayList<Generation>();
-        catalogs.forEach(
-                (group, catalog) -> {
-                    List<CollectionId> old =
-                            IncompleteShards.oldShards(collection, catalog).stream()
-                                    .filter(id -> belongsTo(collection, id, catalog.accessOf(id)))
-                                    .filter(
-                                            id ->
-                                                    IncompleteShards.isUsableSource(
-                                                            collection, id, catalog.accessOf(id)))
-                                    .toList();
-                    if (old.isEmpty()) return;
-                    remaining.add(
-                            new Generation(
-                                    old.getLast(),
-                                    BucketTable.striped(
-                                            List.of(group), collection.table().bucketCount())));
-                });
+        catalogs.forEach((group, catalog) -> {
+            List<CollectionId> old =
+                    IncompleteShards.oldShards(collection, catalog).stream()
+                            .filter(id -> belongsTo(collection, id, catalog.accessOf(id)))
+                            .filter(id ->
+                                    IncompleteShards.isUsableSource(
+                                            collection, id, catalog.accessOf(id)))
+                            .toList();
+            if (old.isEmpty()) return;
+            remaining.add(
+                    new Generation(
+                            old.getLast(),
+                            BucketTable.striped(List.of(group), collection.table().bucketCount())));
+        });
         remaining.sort(Comparator.comparingLong(each -> each.id().value()));
         return new ShardRepairPlan(shards, remaining, false);
     }

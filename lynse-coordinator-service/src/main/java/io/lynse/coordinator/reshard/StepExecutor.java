@@ -125,10 +125,9 @@ public final class StepExecutor {
             case Step.BuildIndexes(var parts, var then) -> {
                 var ready = new HashSet<GenerationPart>();
                 fromAll(parts, part -> generations.buildIndexes(part, collection, deadline))
-                        .forEach(
-                                (part, built) -> {
-                                    if (built) ready.add(part);
-                                });
+                        .forEach((part, built) -> {
+                            if (built) ready.add(part);
+                        });
                 yield then.apply(ready);
             }
             case Step.ReadChecksums(var parts, var then) ->

@@ -134,19 +134,16 @@ final class GroupRestore {
     private void fill(ClusterImage image, ShardGroupImage group) {
         var members = new HashMap<String, MemberData>();
         FanOut.callAll(group.members(), member -> probe(image, member.uri()))
-                .forEach(
-                        (member, response) ->
-                                response.ifPresent(
-                                        report ->
-                                                members.put(
-                                                        member.uri(),
-                                                        new MemberData(
-                                                                report.nodeId(),
-                                                                report.lastLsn(),
-                                                                report.integrity(),
-                                                                !report.ledEpoch()
-                                                                        .equals(Epoch.NONE),
-                                                                report.canServeAsPrimary()))));
+                .forEach((member, response) ->
+                        response.ifPresent(report ->
+                                members.put(
+                                        member.uri(),
+                                        new MemberData(
+                                                report.nodeId(),
+                                                report.lastLsn(),
+                                                report.integrity(),
+                                                !report.ledEpoch().equals(Epoch.NONE),
+                                                report.canServeAsPrimary()))));
         switch (GroupRestorePolicy.decide(
                 group,
                 members,

@@ -116,10 +116,8 @@ final class GroupRestorePolicy {
                 .filter(each -> group.members().contains(each) || hasPrimaryAddress(group, each))
                 .max(
                         Comparator.comparing((MemberImage each) -> each.uri().equals(current))
-                                .thenComparing(
-                                        each ->
-                                                hasPrimaryAddress(group, each)
-                                                        == group.awaitsRestore())
+                                .thenComparing(each ->
+                                        hasPrimaryAddress(group, each) == group.awaitsRestore())
                                 .thenComparing(MemberImage::uri))
                 .<RestoreStep>map(RestoreStep.Fill::new)
                 .orElse(new RestoreStep.AwaitBinding());

@@ -77,16 +77,14 @@ record LateDrops(ClusterImage image, List<String> notices) {
             ClusterImage image, Map<ShardGroupId, CheckpointCatalog> checkpoints) {
         return image.visibleCollections().stream()
                 .filter(each -> !IncompleteShards.isSwitched(each))
-                .filter(
-                        each ->
-                                checkpoints.values().stream()
-                                        .anyMatch(catalog -> catalog.hasDropped(each.id())))
-                .map(
-                        each ->
-                                "collection "
-                                        + each.name()
-                                        + " was dropped after the stored metadata. Its requests"
-                                        + " fail until you drop it again")
+                .filter(each ->
+                        checkpoints.values().stream()
+                                .anyMatch(catalog -> catalog.hasDropped(each.id())))
+                .map(each ->
+                        "collection "
+                                + each.name()
+                                + " was dropped after the stored metadata. Its requests"
+                                + " fail until you drop it again")
                 .toList();
     }
 
@@ -99,19 +97,18 @@ record LateDrops(ClusterImage image, List<String> notices) {
         Set<CollectionId> listed = image.generationIds();
         for (CheckpointCatalog catalog : checkpoints.values()) {
             catalog.shards()
-                    .forEach(
-                            (id, shard) -> {
-                                if (listed.contains(id)
-                                        || !image.isDropped(id)
-                                        || !shard.access().acceptsReads()) return;
-                                // The other generations of a listed collection belong to a
-                                // resharding or a load.
-                                CollectionImage current = image.collection(shard.name());
-                                if (current == null
-                                        || (!IncompleteShards.isSwitched(current)
-                                                && current.id().value() > id.value()))
-                                    dropped.put(id, shard.name());
-                            });
+                    .forEach((id, shard) -> {
+                        if (listed.contains(id)
+                                || !image.isDropped(id)
+                                || !shard.access().acceptsReads()) return;
+                        // The other generations of a listed collection belong to a
+                        // resharding or a load.
+                        CollectionImage current = image.collection(shard.name());
+                        if (current == null
+                                || (!IncompleteShards.isSwitched(current)
+                                        && current.id().value() > id.value()))
+                            dropped.put(id, shard.name());
+                    });
         }
         return dropped;
     }
@@ -119,9 +116,8 @@ record LateDrops(ClusterImage image, List<String> notices) {
     private static boolean showsLoadSwitch(
             CollectionId id, Map<ShardGroupId, CheckpointCatalog> checkpoints) {
         return checkpoints.values().stream()
-                .anyMatch(
-                        catalog ->
-                                catalog.accessOf(id).version() > CollectionAccess.LOADED.version());
+                .anyMatch(catalog ->
+                        catalog.accessOf(id).version() > CollectionAccess.LOADED.version());
     }
 
     /** Returns all filled generations of a name. Checkpoints can be on either side of a switch. */
@@ -142,13 +138,10 @@ record LateDrops(ClusterImage image, List<String> notices) {
         return image.collections().values().stream()
                 .filter(each -> each.name().visible().equals(name))
                 .flatMap(each -> each.generations().stream())
-                .anyMatch(
-                        generation ->
-                                checkpoints.values().stream()
-                                        .anyMatch(
-                                                catalog ->
-                                                        catalog.shards()
-                                                                .containsKey(generation.id())));
+                .anyMatch(generation ->
+                        checkpoints.values().stream()
+                                .anyMatch(
+                                        catalog -> catalog.shards().containsKey(generation.id())));
     }
 
     /** Returns whether each shard has every write before its checkpoint. */

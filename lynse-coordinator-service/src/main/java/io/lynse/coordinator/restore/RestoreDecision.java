@@ -173,12 +173,9 @@ public record RestoreDecision(ClusterImage image, List<Loss> losses) {
                     .filter(id -> id.value() >= firstNewId)
                     .forEach(newer::add);
         }
-        newer.removeIf(
-                id ->
-                        checkpoints.stream()
-                                .anyMatch(
-                                        catalog ->
-                                                IncompleteShards.isFilled(catalog.accessOf(id))));
+        newer.removeIf(id ->
+                checkpoints.stream()
+                        .anyMatch(catalog -> IncompleteShards.isFilled(catalog.accessOf(id))));
         return image.apply(new MetadataRecord.CollectionIdsSkipped(next))
                 .withDrops(image.drops().with(newer, image.formatLevel()));
     }

@@ -222,11 +222,10 @@ public final class RestoreService implements AutoCloseable {
                         .filter(each -> !each.status().phase().hasEnded())
                         .toList();
         if (!leads) {
-            running.forEach(
-                    each ->
-                            each.fail(
-                                    "the coordinator has lost its lease; run the command again to"
-                                            + " continue"));
+            running.forEach(each ->
+                    each.fail(
+                            "the coordinator has lost its lease; run the command again to"
+                                    + " continue"));
         } else if (!running.isEmpty()) {
             FanOut.callAll(
                     running,
@@ -246,23 +245,15 @@ public final class RestoreService implements AutoCloseable {
                 && readLosses(image)) {
             restoringCluster = false;
             summary()
-                    .ifPresent(
-                            summary ->
-                                    summary.groups()
-                                            .forEach(
-                                                    group ->
-                                                            log.atInfo()
-                                                                    .addKeyValue(
-                                                                            "group", group.name())
-                                                                    .addKeyValue(
-                                                                            "complete_until",
-                                                                            group.completeUntil())
-                                                                    .addKeyValue(
-                                                                            "source",
-                                                                            summary.source())
-                                                                    .log(
-                                                                            "cluster restore"
-                                                                                + " completed")));
+                    .ifPresent(summary ->
+                            summary.groups()
+                                    .forEach(group ->
+                                            log.atInfo()
+                                                    .addKeyValue("group", group.name())
+                                                    .addKeyValue(
+                                                            "complete_until", group.completeUntil())
+                                                    .addKeyValue("source", summary.source())
+                                                    .log("cluster restore" + " completed")));
         }
     }
 
@@ -337,12 +328,10 @@ public final class RestoreService implements AutoCloseable {
                 if (!group.awaitsRestore() || (last != null && !last.status().phase().hasEnded()))
                     continue;
                 known.manifest(group.id())
-                        .ifPresent(
-                                manifest ->
-                                        restores.put(
-                                                group.id(),
-                                                new GroupRestore(
-                                                        context, group, manifest, lossAccepted)));
+                        .ifPresent(manifest ->
+                                restores.put(
+                                        group.id(),
+                                        new GroupRestore(context, group, manifest, lossAccepted)));
             }
         } finally {
             startLock.unlock();
@@ -371,14 +360,13 @@ public final class RestoreService implements AutoCloseable {
         List<RebuildProgress> transfers =
                 image.groups().values().stream()
                         .flatMap(group -> group.members().stream())
-                        .flatMap(
-                                member ->
-                                        context
-                                                .health()
-                                                .node(member.uri())
-                                                .map(NodeStatus::report)
-                                                .map(NodeReport::rebuild)
-                                                .stream())
+                        .flatMap(member ->
+                                context
+                                        .health()
+                                        .node(member.uri())
+                                        .map(NodeStatus::report)
+                                        .map(NodeReport::rebuild)
+                                        .stream())
                         .toList();
         String problem =
                 Stream.concat(

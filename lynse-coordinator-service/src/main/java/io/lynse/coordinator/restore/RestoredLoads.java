@@ -94,9 +94,7 @@ final class RestoredLoads {
                 && !running.isSwitched()
                 && running.target().table().groups().stream()
                         .map(group -> catalogs.apply(group).accessOf(running.target().id()))
-                        .anyMatch(
-                                access ->
-                                        IncompleteShards.isFilled(access)
-                                                && access.mode() == Mode.RETIRED);
+                        .anyMatch(access ->
+                                IncompleteShards.isFilled(access) && access.mode() == Mode.RETIRED);
     }
 }

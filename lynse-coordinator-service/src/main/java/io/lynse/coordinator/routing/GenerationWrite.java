@@ -43,14 +43,13 @@ public record GenerationWrite(CollectionImage collection, boolean keyed) {
     public Optional<GenerationWrite> successor(ClusterImage image) {
         return image.collectionByOrigin(collection.origin())
                 .filter(current -> isLater(current.id()))
-                .map(
-                        current -> {
-                            // A coordinator with an outdated image can miss a whole resharding.
-                            GenerationWrite first = first(current, keyed);
-                            return isLater(first.collection.id())
-                                    ? first
-                                    : new GenerationWrite(current, keyed);
-                        });
+                .map(current -> {
+                    // A coordinator with an outdated image can miss a whole resharding.
+                    GenerationWrite first = first(current, keyed);
+                    return isLater(first.collection.id())
+                            ? first
+                            : new GenerationWrite(current, keyed);
+                });
     }
 
     /** Returns whether the write may move although the old generation is not asked again. */

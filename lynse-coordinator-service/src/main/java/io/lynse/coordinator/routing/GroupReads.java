@@ -133,9 +133,8 @@ final class GroupReads {
                                 authority
                                         .quorumHealth()
                                         .staleImageReason()
-                                        .ifPresent(
-                                                staleReason ->
-                                                        markUnconfirmed(context, staleReason));
+                                        .ifPresent(staleReason ->
+                                                markUnconfirmed(context, staleReason));
                             }
                             return result;
                         }

@@ -99,13 +99,12 @@ final class NodeCaller implements AutoCloseable {
     /** Returns why the group cannot commit a write now; see {@link WriteAdmission}. */
     Optional<LynseError> writeRejection(ClusterImage image, ShardGroupId group) {
         return WriteAdmission.rejection(image, group, this::isUnreachable)
-                .or(
-                        () ->
-                                WriteAdmission.blockedPromotion(
-                                        image,
-                                        group,
-                                        failureReports::isUnresponsive,
-                                        authority::quorumHealth));
+                .or(() ->
+                        WriteAdmission.blockedPromotion(
+                                image,
+                                group,
+                                failureReports::isUnresponsive,
+                                authority::quorumHealth));
     }
 
     /** Returns whether the probes or the connections show that the group may not accept a write. */

@@ -55,11 +55,10 @@ public final class RowPartition {
     public static List<Part> of(CollectionImage collection, Ids ids, int[] rows) {
         if (rows.length == ids.size()) return of(collection, ids);
         return of(collection, ids.pick(rows)).stream()
-                .map(
-                        part ->
-                                new Part(
-                                        part.group(),
-                                        Arrays.stream(part.rows()).map(row -> rows[row]).toArray()))
+                .map(part ->
+                        new Part(
+                                part.group(),
+                                Arrays.stream(part.rows()).map(row -> rows[row]).toArray()))
                 .toList();
     }
 

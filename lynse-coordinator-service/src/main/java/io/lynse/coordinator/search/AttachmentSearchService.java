@@ -67,27 +67,25 @@ public final class AttachmentSearchService {
                                 collection,
                                 SearchService.kind(collection, field.indexMode(), query, 1),
                                 call)
-                        .onAllGroups(
-                                (node, fence, attempt) -> {
-                                    try {
-                                        return node.searches()
-                                                .searchVectorField(
-                                                        fence,
-                                                        collection.id(),
-                                                        field.name(),
-                                                        effective,
-                                                        call.memory(),
-                                                        attempt);
-                                    } catch (LynseException failed) {
-                                        throw isUndefinedField(failed.error())
-                                                ? new LynseException(
-                                                        new LynseError.NotFound(
-                                                                "collection",
-                                                                collection.id().toString()),
-                                                        failed)
-                                                : failed;
-                                    }
-                                })
+                        .onAllGroups((node, fence, attempt) -> {
+                            try {
+                                return node.searches()
+                                        .searchVectorField(
+                                                fence,
+                                                collection.id(),
+                                                field.name(),
+                                                effective,
+                                                call.memory(),
+                                                attempt);
+                            } catch (LynseException failed) {
+                                throw isUndefinedField(failed.error())
+                                        ? new LynseException(
+                                                new LynseError.NotFound(
+                                                        "collection", collection.id().toString()),
+                                                failed)
+                                        : failed;
+                            }
+                        })
                         .results();
         Hits merged =
                 TopK.merge(
@@ -204,29 +202,23 @@ public final class AttachmentSearchService {
             }
         }
         if (collection.table().groups().size() == 1) {
-            return search.onAllGroups(
-                            (node, fence, attempt) ->
-                                    node.searches()
-                                            .searchText(
-                                                    fence,
-                                                    collection.id(),
-                                                    query,
-                                                    null,
-                                                    call.memory(),
-                                                    attempt))
+            return search.onAllGroups((node, fence, attempt) ->
+                            node.searches()
+                                    .searchText(
+                                            fence,
+                                            collection.id(),
+                                            query,
+                                            null,
+                                            call.memory(),
+                                            attempt))
                     .results()
                     .getFirst();
         }
         GroupResponses<TextStatistics> statistics =
-                search.onAllGroups(
-                        (node, fence, attempt) ->
-                                node.searches()
-                                        .textStatistics(
-                                                fence,
-                                                collection.id(),
-                                                query,
-                                                call.memory(),
-                                                attempt));
+                search.onAllGroups((node, fence, attempt) ->
+                        node.searches()
+                                .textStatistics(
+                                        fence, collection.id(), query, call.memory(), attempt));
         TextStatistics total =
                 statistics.results().stream().reduce(TextStatistics.EMPTY, TextStatistics::plus);
         // A group that missed the first step is not part of the statistics, so it is not scored.
@@ -276,15 +268,14 @@ public final class AttachmentSearchService {
                                 gate.requireForReads(level, group);
                                 // Hold the memory, because in-flight searches can outlive an
                                 // abandoned request.
-                                return memory.whileRetained(
-                                        () ->
-                                                groups.read(
-                                                        group,
-                                                        kind,
-                                                        TIMEOUTS,
-                                                        call.reading(),
-                                                        call.deadline(),
-                                                        attempt));
+                                return memory.whileRetained(() ->
+                                        groups.read(
+                                                group,
+                                                kind,
+                                                TIMEOUTS,
+                                                call.reading(),
+                                                call.deadline(),
+                                                attempt));
                             });
             return GroupResponses.of(
                             targets,

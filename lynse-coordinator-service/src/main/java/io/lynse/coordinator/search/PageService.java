@@ -59,21 +59,20 @@ public final class PageService {
                     groups.allOrThrow(
                             fetches,
                             fetch ->
-                                    memory.whileRetained(
-                                            () ->
-                                                    read(
-                                                            targets.get(fetch.group()),
-                                                            timeouts(request.scope()),
-                                                            call.reading(),
-                                                            call.deadline(),
-                                                            (node, fence, attempt) ->
-                                                                    node.pages()
-                                                                            .readPage(
-                                                                                    fence,
-                                                                                    collection.id(),
-                                                                                    fetch.request(),
-                                                                                    memory,
-                                                                                    attempt))));
+                                    memory.whileRetained(() ->
+                                            read(
+                                                    targets.get(fetch.group()),
+                                                    timeouts(request.scope()),
+                                                    call.reading(),
+                                                    call.deadline(),
+                                                    (node, fence, attempt) ->
+                                                            node.pages()
+                                                                    .readPage(
+                                                                            fence,
+                                                                            collection.id(),
+                                                                            fetch.request(),
+                                                                            memory,
+                                                                            attempt))));
             for (int i = 0; i < pages.size(); i++) merge.add(fetches.get(i).group(), pages.get(i));
         }
         RowPage page = merge.result(memory);

@@ -219,25 +219,24 @@ public final class ReadService {
                 };
         RequestMemory memory = params.call.memory();
         // Hold the memory, because in-flight reads can outlive an abandoned request.
-        return memory.whileRetained(
-                () ->
-                        groups.read(
-                                group,
-                                selection instanceof RowSelection.ById(Ids ids)
-                                        ? ReadKind.lookup(ids.size())
-                                        : ReadKind.BULK,
-                                timeouts,
-                                params.call.reading(),
-                                params.call.deadline(),
-                                (node, fence, attempt) ->
-                                        node.readRows(
-                                                fence,
-                                                params.collection.id(),
-                                                selection,
-                                                params.withVectors,
-                                                params.withFields,
-                                                memory,
-                                                attempt)));
+        return memory.whileRetained(() ->
+                groups.read(
+                        group,
+                        selection instanceof RowSelection.ById(Ids ids)
+                                ? ReadKind.lookup(ids.size())
+                                : ReadKind.BULK,
+                        timeouts,
+                        params.call.reading(),
+                        params.call.deadline(),
+                        (node, fence, attempt) ->
+                                node.readRows(
+                                        fence,
+                                        params.collection.id(),
+                                        selection,
+                                        params.withVectors,
+                                        params.withFields,
+                                        memory,
+                                        attempt)));
     }
 
     /**

@@ -136,15 +136,14 @@ public final class SearchService {
                 groups.inParallelWithCaller(
                         targets,
                         group ->
-                                memory.whileRetained(
-                                        () ->
-                                                groups.read(
-                                                        group,
-                                                        kind,
-                                                        timeouts,
-                                                        call.reading(),
-                                                        call.deadline(),
-                                                        attempt)));
+                                memory.whileRetained(() ->
+                                        groups.read(
+                                                group,
+                                                kind,
+                                                timeouts,
+                                                call.reading(),
+                                                call.deadline(),
+                                                attempt)));
         return GroupResponses.of(
                         targets, results, call.reading().allowsPartial(), call.deadline().control())
                 .recordedIn(call.reading(), collection)

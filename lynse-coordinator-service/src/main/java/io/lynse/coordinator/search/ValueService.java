@@ -95,14 +95,13 @@ public final class ValueService {
                             gate.requireForReads(level, group);
                             // Hold the memory, because in-flight reads can outlive an abandoned
                             // request.
-                            return memory.whileRetained(
-                                    () ->
-                                            groups.read(
-                                                    group,
-                                                    ReadService.FILTERED_TIMEOUTS,
-                                                    call.reading(),
-                                                    call.deadline(),
-                                                    attempt));
+                            return memory.whileRetained(() ->
+                                    groups.read(
+                                            group,
+                                            ReadService.FILTERED_TIMEOUTS,
+                                            call.reading(),
+                                            call.deadline(),
+                                            attempt));
                         });
         return results.stream().flatMap(List::stream).toList();
     }

@@ -88,23 +88,18 @@ record WholeRowRead(
         WholeRowRequest part = request.withSelection(selection);
         RequestMemory memory = call.memory();
         // Hold the memory, because in-flight reads can outlive an abandoned request.
-        return memory.whileRetained(
-                () ->
-                        groups.read(
-                                group,
-                                selection instanceof WholeRowRequest.ById(Ids ids)
-                                        ? ReadKind.lookup(ids.size())
-                                        : ReadKind.BULK,
-                                timeouts,
-                                call.reading(),
-                                call.deadline(),
-                                (node, fence, attempt) ->
-                                        node.pages()
-                                                .readWholeRows(
-                                                        fence,
-                                                        collection.id(),
-                                                        part,
-                                                        memory,
-                                                        attempt)));
+        return memory.whileRetained(() ->
+                groups.read(
+                        group,
+                        selection instanceof WholeRowRequest.ById(Ids ids)
+                                ? ReadKind.lookup(ids.size())
+                                : ReadKind.BULK,
+                        timeouts,
+                        call.reading(),
+                        call.deadline(),
+                        (node, fence, attempt) ->
+                                node.pages()
+                                        .readWholeRows(
+                                                fence, collection.id(), part, memory, attempt)));
     }
 }

@@ -521,11 +521,9 @@ public final class ShardClient {
                 reply,
                 state ->
                         IndexWire.part(state)
-                                .orElseThrow(
-                                        () ->
-                                                new IllegalArgumentException(
-                                                        "unknown index state: "
-                                                                + state.getIndexState())));
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(
+                                                "unknown index state: " + state.getIndexState())));
     }
 
     /**

@@ -213,14 +213,13 @@ public final class ShardClients implements AutoCloseable {
     }
 
     private void reportConnectionLost(NodeAddress process) {
-        clients.forEach(
-                (uri, client) -> {
-                    NodeAddress address = client.address();
-                    boolean isHost = address.isHosted() && address.equals(process);
-                    if (!isHost && address.process().equals(process)) {
-                        connectionLostListener.accept(uri);
-                    }
-                });
+        clients.forEach((uri, client) -> {
+            NodeAddress address = client.address();
+            boolean isHost = address.isHosted() && address.equals(process);
+            if (!isHost && address.process().equals(process)) {
+                connectionLostListener.accept(uri);
+            }
+        });
     }
 
     @Override

@@ -165,20 +165,18 @@ public final class ClusterLogBackend
                 groups.inParallel(
                         targets,
                         each ->
-                                memory.whileRetained(
-                                        () -> {
-                                            if (ingest.partial() && groups.mayBeDown(each.getKey()))
-                                                awaitWritable(each.getKey(), deadline);
-                                            entries.appendInOrder(
-                                                    each.getValue(),
-                                                    (type, entry) ->
-                                                            append(
-                                                                    each.getKey(),
-                                                                    OutgoingEntry.appendEvents(
-                                                                            type, entry),
-                                                                    deadline));
-                                            return true;
-                                        }));
+                                memory.whileRetained(() -> {
+                                    if (ingest.partial() && groups.mayBeDown(each.getKey()))
+                                        awaitWritable(each.getKey(), deadline);
+                                    entries.appendInOrder(
+                                            each.getValue(),
+                                            (type, entry) ->
+                                                    append(
+                                                            each.getKey(),
+                                                            OutgoingEntry.appendEvents(type, entry),
+                                                            deadline));
+                                    return true;
+                                }));
         for (int i = 0; i < targets.size(); i++) {
             if (results.get(i) instanceof GroupCalls.Result.Failed<Boolean>(LynseError error))
                 entries.report().failRemaining(targets.get(i).getValue(), error);

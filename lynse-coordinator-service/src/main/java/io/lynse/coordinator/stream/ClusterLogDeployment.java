@@ -150,11 +150,8 @@ public final class ClusterLogDeployment implements LogDeployment {
     public boolean isKnownEmpty() {
         return authority.image().groups().values().stream()
                         .flatMap(group -> group.members().stream())
-                        .allMatch(
-                                member ->
-                                        health.node(member.uri())
-                                                .filter(NodeStatus::isHealthy)
-                                                .isPresent())
+                        .allMatch(member ->
+                                health.node(member.uri()).filter(NodeStatus::isHealthy).isPresent())
                 && !hasStreams();
     }
 
@@ -182,10 +179,8 @@ public final class ClusterLogDeployment implements LogDeployment {
                 hasStreams()
                         || expiresRows()
                         || survey.reports().stream()
-                                .anyMatch(
-                                        each ->
-                                                each.retention() != null
-                                                        || each.partitionCount() != null);
+                                .anyMatch(each ->
+                                        each.retention() != null || each.partitionCount() != null);
         return relevant
                 && leadership.heldLease().isPresent()
                 && !restores.isRestoringCluster()

@@ -31,16 +31,15 @@ final class SingleDownload {
     <T> T run(Function<LongConsumer, T> call) {
         var self = new Object();
         try {
-            return call.apply(
-                    bytes -> {
-                        if (!owner.compareAndSet(null, self)) {
-                            throw new LynseException(
-                                    new LynseError.Overloaded(
-                                            "another member is already sending the response",
-                                            Duration.ZERO));
-                        }
-                        reserve.accept(bytes);
-                    });
+            return call.apply(bytes -> {
+                if (!owner.compareAndSet(null, self)) {
+                    throw new LynseException(
+                            new LynseError.Overloaded(
+                                    "another member is already sending the response",
+                                    Duration.ZERO));
+                }
+                reserve.accept(bytes);
+            });
         } catch (RuntimeException failure) {
             owner.compareAndSet(self, null);
             throw failure;

@@ -127,13 +127,11 @@ public final class AttachmentWriteService {
         List<RowPartition.Part> parts =
                 partition(collection, batch.ids(), FormatLevel.ATTACHMENTS, deadline);
         var split =
-                new SplitCheck(
-                        () ->
-                                WritePreparation.step(
-                                        () -> {
-                                            requireRows.run();
-                                            return true;
-                                        }));
+                new SplitCheck(() ->
+                        WritePreparation.step(() -> {
+                            requireRows.run();
+                            return true;
+                        }));
         split.runIfSplit(parts);
         KeyedRequest keyed = KeyedRequest.of(key, _ -> RequestDigest.of(batch));
         WriteService.throwIfFailed(

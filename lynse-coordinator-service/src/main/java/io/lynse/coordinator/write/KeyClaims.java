@@ -49,13 +49,12 @@ final class KeyClaims {
             Ids.@Nullable Range ids,
             Deadline deadline) {
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, ids);
-        return WritePreparation.step(
-                () ->
-                        groups.write(
-                                homeGroup(collection, request.key()),
-                                attemptTimeout,
-                                deadline,
-                                (node, fence, attempt) -> node.claim(fence, entry, attempt)));
+        return WritePreparation.step(() ->
+                groups.write(
+                        homeGroup(collection, request.key()),
+                        attemptTimeout,
+                        deadline,
+                        (node, fence, attempt) -> node.claim(fence, entry, attempt)));
     }
 
     /** Returns the group that would store a row whose id is the key. */

@@ -335,10 +335,9 @@ public final class WriteService {
 
     static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {
         WriteErrors.of(outcomes, ids)
-                .ifPresent(
-                        error -> {
-                            throw new LynseException(error);
-                        });
+                .ifPresent(error -> {
+                    throw new LynseException(error);
+                });
     }
 
     private static void rejectNonFinite(RowBatch batch) {
@@ -366,10 +365,8 @@ public final class WriteService {
                                     + ", got "
                                     + dimension));
         }
-        WritePreparation.step(
-                () ->
-                        authority.propose(
-                                new Command.FixDimension(collection.id(), dimension), deadline));
+        WritePreparation.step(() ->
+                authority.propose(new Command.FixDimension(collection.id(), dimension), deadline));
     }
 
     private static Ids toCompactIds(long[] ids) {

@@ -137,13 +137,12 @@ class MinActiveMembersServiceIT {
         minimum.change(2, deadline());
         ClusterImage before = authority.image();
         var groups = new GroupService(authority, new LeaderCommands(authority, leadership), shards);
-        assertThatThrownBy(
-                        () ->
-                                groups.add(
-                                        new ShardGroupId("sg2"),
-                                        NodeAddress.parse("http://127.0.0.1:19005"),
-                                        List.of(),
-                                        deadline()))
+        assertThatThrownBy(() ->
+                        groups.add(
+                                new ShardGroupId("sg2"),
+                                NodeAddress.parse("http://127.0.0.1:19005"),
+                                List.of(),
+                                deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->

@@ -185,55 +185,45 @@ class CoordinatorNodeIT {
                 .isEqualTo(directory.resolve("state.json").toString());
         assertThat(params.at("/metadata/configured_owners/0").asString())
                 .isEqualTo("http://127.0.0.1:" + shardPort);
-        await().untilAsserted(
-                        () -> {
-                            JsonNode metadata =
-                                    get("/coordinator_status", "sesame").at("/params/metadata");
-                            assertThat(metadata.at("/decides").asBoolean()).isFalse();
-                            assertThat(metadata.at("/healthy_owners").asInt()).isZero();
-                            assertThat(metadata.at("/degraded").asBoolean()).isTrue();
-                            assertThat(metadata.at("/owner_states/0/error").asString())
-                                    .contains("cannot be reached");
-                            assertThat(metadata.at("/degraded_reasons/0").asString())
-                                    .contains("1 of 1");
-                            assertThat(metadata.at("/degraded_codes/0").asString())
-                                    .isEqualTo("metadata_no_quorum");
-                            assertThat(
-                                            get("/cluster_info", "sesame")
-                                                    .at("/params/degraded_codes")
-                                                    .toString())
-                                    .contains("metadata_no_quorum");
-                        });
+        await().untilAsserted(() -> {
+            JsonNode metadata = get("/coordinator_status", "sesame").at("/params/metadata");
+            assertThat(metadata.at("/decides").asBoolean()).isFalse();
+            assertThat(metadata.at("/healthy_owners").asInt()).isZero();
+            assertThat(metadata.at("/degraded").asBoolean()).isTrue();
+            assertThat(metadata.at("/owner_states/0/error").asString())
+                    .contains("cannot be reached");
+            assertThat(metadata.at("/degraded_reasons/0").asString()).contains("1 of 1");
+            assertThat(metadata.at("/degraded_codes/0").asString()).isEqualTo("metadata_no_quorum");
+            assertThat(get("/cluster_info", "sesame").at("/params/degraded_codes").toString())
+                    .contains("metadata_no_quorum");
+        });
     }
 
     @Test
     void metricsCoverOwnersGroupsNodesAndBreakers() {
-        await().untilAsserted(
-                        () ->
-                                assertThat(send("/metrics", "sesame").body())
-                                        .contains(
-                                                "lynse_meta_owners 1.0",
-                                                "lynse_meta_owners_healthy 0.0",
-                                                "lynse_meta_decides 0.0",
-                                                "lynse_group_leads{group=\"sg0\"} 0.0",
-                                                "lynse_node_healthy{group=\"sg0\",node=\"http://127.0.0.1:"
-                                                        + shardPort
-                                                        + "\"} 0.0",
-                                                "resilience4j_circuitbreaker_state{name=\"http://127.0.0.1:"
-                                                        + shardPort
-                                                        + "\""));
+        await().untilAsserted(() ->
+                assertThat(send("/metrics", "sesame").body())
+                        .contains(
+                                "lynse_meta_owners 1.0",
+                                "lynse_meta_owners_healthy 0.0",
+                                "lynse_meta_decides 0.0",
+                                "lynse_group_leads{group=\"sg0\"} 0.0",
+                                "lynse_node_healthy{group=\"sg0\",node=\"http://127.0.0.1:"
+                                        + shardPort
+                                        + "\"} 0.0",
+                                "resilience4j_circuitbreaker_state{name=\"http://127.0.0.1:"
+                                        + shardPort
+                                        + "\""));
     }
 
     @Test
     void reportsUnreachableOwners() {
-        await().untilAsserted(
-                        () -> {
-                            JsonNode metadata =
-                                    get("/coordinator_status", "sesame").at("/params/metadata");
-                            assertThat(metadata.at("/degraded").asBoolean()).isTrue();
-                            assertThat(metadata.at("/degraded_reasons").toString())
-                                    .contains("no metadata owner responds");
-                        });
+        await().untilAsserted(() -> {
+            JsonNode metadata = get("/coordinator_status", "sesame").at("/params/metadata");
+            assertThat(metadata.at("/degraded").asBoolean()).isTrue();
+            assertThat(metadata.at("/degraded_reasons").toString())
+                    .contains("no metadata owner responds");
+        });
         assertThat(send("/metrics", "sesame").body()).contains("lynse_metadata_degraded 1.0");
     }
 
@@ -266,10 +256,8 @@ class CoordinatorNodeIT {
             Future<?> minimum = callers.submit(() -> assertRejectsInvalidMinimum());
             for (Future<?> each :
                     commands.stream()
-                            .map(
-                                    command ->
-                                            callers.submit(
-                                                    () -> assertRejectsInvalidRequests(command)))
+                            .map(command ->
+                                    callers.submit(() -> assertRejectsInvalidRequests(command)))
                             .toList()) {
                 each.get();
             }
@@ -285,12 +273,11 @@ class CoordinatorNodeIT {
                         "{}", "missing field `min_active_members`",
                         "{\"min_active_members\": -1}", "min_active_members must be at least 1: -1",
                         "{\"min_active_members\": 1.5}", "min_active_members: invalid type")
-                .forEach(
-                        (body, expected) -> {
-                            HttpResponse<String> rejected = post(path, body);
-                            assertThat(rejected.statusCode()).as(body).isEqualTo(400);
-                            assertThat(rejected.body()).as(body).contains(expected);
-                        });
+                .forEach((body, expected) -> {
+                    HttpResponse<String> rejected = post(path, body);
+                    assertThat(rejected.statusCode()).as(body).isEqualTo(400);
+                    assertThat(rejected.body()).as(body).contains(expected);
+                });
     }
 
     private static void assertRejectsInvalidRequests(String command) {
@@ -344,25 +331,23 @@ class CoordinatorNodeIT {
     @Test
     void metadataChangeFailsWith503AndNamesTheOwners() {
         // Retried, because a call that times out before it fails has a different message.
-        await().untilAsserted(
-                        () -> {
-                            HttpResponse<String> response =
-                                    post(
-                                            "/required_collection",
-                                            "{\"database_name\": \"db\", \"collection_name\":"
-                                                    + " \"c\", \"dim\": 2}");
-                            assertThat(response.statusCode()).isEqualTo(503);
-                            assertThat(json(response).at("/error").asString())
-                                    .contains(
-                                            "the metadata owners have no quorum (http://127.0.0.1:"
-                                                    + shardPort
-                                                    + " cannot be reached",
-                                            "no process is listening",
-                                            "continue",
-                                            "1 of 1")
-                                    .doesNotContain(
-                                            "io exception", "finishConnect", ": /127.0.0.1");
-                        });
+        await().untilAsserted(() -> {
+            HttpResponse<String> response =
+                    post(
+                            "/required_collection",
+                            "{\"database_name\": \"db\", \"collection_name\":"
+                                    + " \"c\", \"dim\": 2}");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(json(response).at("/error").asString())
+                    .contains(
+                            "the metadata owners have no quorum (http://127.0.0.1:"
+                                    + shardPort
+                                    + " cannot be reached",
+                            "no process is listening",
+                            "continue",
+                            "1 of 1")
+                    .doesNotContain("io exception", "finishConnect", ": /127.0.0.1");
+        });
     }
 
     private static JsonNode get(String path, String key) {

@@ -220,12 +220,8 @@ class CoordinatorOptionsTest {
 
     @Test
     void ownersMustNotBeHosts() {
-        assertThatThrownBy(
-                        () ->
-                                parse(
-                                        ClusterConfig.NONE,
-                                        Map.of(),
-                                        "--metadata-owners=grpc://a:9400"))
+        assertThatThrownBy(() ->
+                        parse(ClusterConfig.NONE, Map.of(), "--metadata-owners=grpc://a:9400"))
                 .hasMessageContaining(NodeAddress.EXPECTED);
     }
 

@@ -125,13 +125,9 @@ class CoordinatorsIT {
         entered = false;
         leader = new Coordinator("c1", metadata, directory);
         standby = new Coordinator("c2", metadata, directory);
-        await().until(
-                        () ->
-                                leader.status().at("/role").asString().equals("leader")
-                                        && standby.status()
-                                                .at("/role")
-                                                .asString()
-                                                .equals("standby"));
+        await().until(() ->
+                leader.status().at("/role").asString().equals("leader")
+                        && standby.status().at("/role").asString().equals("standby"));
     }
 
     @AfterEach
@@ -156,13 +152,9 @@ class CoordinatorsIT {
                     .isCloseTo(LEASE.toSeconds(), within(0.01));
         }
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                standby.status()
-                                                        .at("/other_coordinators/0/version")
-                                                        .asString())
-                                        .isEqualTo(ProductVersion.number()));
+                .untilAsserted(() ->
+                        assertThat(standby.status().at("/other_coordinators/0/version").asString())
+                                .isEqualTo(ProductVersion.number()));
         assertThat(standby.status().at("/other_coordinators/0/uri").asString())
                 .isEqualTo(leader.uri);
     }
@@ -220,10 +212,9 @@ class CoordinatorsIT {
         try (var connection = new Socket("127.0.0.1", port)) {
             assertThat(createDatabase(connection, "", "before")).startsWith("HTTP/1.1 200");
             stopping = Thread.ofVirtual().start(leader::close);
-            await().until(
-                            () ->
-                                    TcpProbe.isRefused("127.0.0.1", port)
-                                            && standby.status().at("/leads").asBoolean());
+            await().until(() ->
+                    TcpProbe.isRefused("127.0.0.1", port)
+                            && standby.status().at("/leads").asBoolean());
             assertThat(createDatabase(connection, "", "during"))
                     .startsWith("HTTP/1.1 200")
                     .contains("Connection: close");
@@ -394,24 +385,21 @@ class CoordinatorsIT {
         appender.start();
         logger.addAppender(appender);
         try (var duplicate = new Coordinator("c2", metadata, directory.resolve("twin"))) {
-            await().untilAsserted(
-                            () ->
-                                    assertThat(duplicate.status().at("/warning").asString(""))
-                                            .contains(
-                                                    "another process with coordinator id c2",
-                                                    standby.uri,
-                                                    "--coordinator-id"));
-            await().until(
-                            () ->
-                                    appender.list.stream()
-                                            .anyMatch(
-                                                    event ->
-                                                            event.getMessage()
-                                                                    .startsWith(
-                                                                            "another process with"
-                                                                                + " this"
-                                                                                + " --coordinator-id"
-                                                                                + " is running")));
+            await().untilAsserted(() ->
+                    assertThat(duplicate.status().at("/warning").asString(""))
+                            .contains(
+                                    "another process with coordinator id c2",
+                                    standby.uri,
+                                    "--coordinator-id"));
+            await().until(() ->
+                    appender.list.stream()
+                            .anyMatch(event ->
+                                    event.getMessage()
+                                            .startsWith(
+                                                    "another process with"
+                                                            + " this"
+                                                            + " --coordinator-id"
+                                                            + " is running")));
             assertThat(standby.status().has("warning")).isFalse();
             leader.close();
             await().until(() -> standby.status().at("/leads").asBoolean());
@@ -479,20 +467,19 @@ class CoordinatorsIT {
                                 .statusCode())
                 .isEqualTo(401);
         assertThat(metadata.image().lease().epoch().value()).isOne();
-        await().until(
-                        () -> {
-                            assertThat(
-                                            leader.post(
-                                                            HttpPeers.PATH,
-                                                            reached,
-                                                            "Authorization",
-                                                            authorized,
-                                                            CoordinatorKeys.HEADER,
-                                                            SHARD_KEY)
-                                                    .statusCode())
-                                    .isEqualTo(204);
-                            return metadata.image().lease().epoch().value() == 2;
-                        });
+        await().until(() -> {
+            assertThat(
+                            leader.post(
+                                            HttpPeers.PATH,
+                                            reached,
+                                            "Authorization",
+                                            authorized,
+                                            CoordinatorKeys.HEADER,
+                                            SHARD_KEY)
+                                    .statusCode())
+                    .isEqualTo(204);
+            return metadata.image().lease().epoch().value() == 2;
+        });
         await().until(() -> standby.status().at("/role").asString().equals("leader"));
     }
 
@@ -558,12 +545,10 @@ class CoordinatorsIT {
                                     "1MB",
                                     "lynse.http.drain-timeout",
                                     drainTimeout.toMillis() + "ms"));
-            application.addInitializers(
-                    starting -> {
-                        starting.getBeanFactory()
-                                .registerSingleton("coordinatorSettings", settings);
-                        starting.getBeanFactory().registerSingleton("authority", metadata);
-                    });
+            application.addInitializers(starting -> {
+                starting.getBeanFactory().registerSingleton("coordinatorSettings", settings);
+                starting.getBeanFactory().registerSingleton("authority", metadata);
+            });
             context = application.run();
         }
 

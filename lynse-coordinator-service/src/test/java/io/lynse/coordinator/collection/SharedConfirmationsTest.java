@@ -22,31 +22,27 @@ class SharedConfirmationsTest {
         var reads = new AtomicInteger();
         var release = new Semaphore(0);
         var confirmations =
-                new SharedConfirmations(
-                        _ -> {
-                            int number = reads.incrementAndGet();
-                            if (number == 1) release.acquireUninterruptibly();
-                            throw new LynseException(new LynseError.Conflict("read " + number));
-                        });
+                new SharedConfirmations(_ -> {
+                    int number = reads.incrementAndGet();
+                    if (number == 1) release.acquireUninterruptibly();
+                    throw new LynseException(new LynseError.Conflict("read " + number));
+                });
         var outcomes = new ConcurrentLinkedQueue<LynseError>();
         var callers = new ArrayList<Thread>();
         for (int i = 0; i < 4; i++) {
             Thread caller =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        try {
-                                            confirmations.confirmedImage(
-                                                    Deadline.after(Duration.ofMinutes(1)));
-                                        } catch (LynseException failed) {
-                                            outcomes.add(failed.error());
-                                        }
-                                    });
+                            .start(() -> {
+                                try {
+                                    confirmations.confirmedImage(
+                                            Deadline.after(Duration.ofMinutes(1)));
+                                } catch (LynseException failed) {
+                                    outcomes.add(failed.error());
+                                }
+                            });
             callers.add(caller);
-            await().until(
-                            () ->
-                                    release.hasQueuedThreads()
-                                            && caller.getState() == Thread.State.WAITING);
+            await().until(() ->
+                    release.hasQueuedThreads() && caller.getState() == Thread.State.WAITING);
         }
         release.release();
         for (Thread caller : callers) caller.join();

@@ -389,11 +389,10 @@ class ClusterConfigFileTest {
 
     @Test
     void warnsAboutAMisspeltKeyBeforeItReportsTheKeyAsMissing() {
-        assertThatThrownBy(
-                        () ->
-                                read(
-                                        "{\"shard_groups\": [{\"primry\": \"http://a:1\"}]}",
-                                        StandardCharsets.UTF_8))
+        assertThatThrownBy(() ->
+                        read(
+                                "{\"shard_groups\": [{\"primry\": \"http://a:1\"}]}",
+                                StandardCharsets.UTF_8))
                 .isInstanceOf(ConfigException.class);
         assertThat(warnings)
                 .singleElement()

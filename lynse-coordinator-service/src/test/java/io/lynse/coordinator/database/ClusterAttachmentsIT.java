@@ -190,28 +190,24 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
         attach(sparse(), null);
         cluster.b.reportFormatLevel(FormatLevel.CLUSTER_SETTINGS);
         String uri = cluster.authority.image().group(FakeCluster.SG1).primary().uri();
-        await().until(
-                        () ->
-                                cluster.health
-                                        .formatLevel(uri)
-                                        .equals(
-                                                Optional.of(
-                                                        FormatLevel.CLUSTER_SETTINGS.number())));
+        await().until(() ->
+                cluster.health
+                        .formatLevel(uri)
+                        .equals(Optional.of(FormatLevel.CLUSTER_SETTINGS.number())));
 
         assertThatError(() -> searchIdf(ReadContext.defaults()))
                 .isInstanceOfSatisfying(
                         LynseError.Unavailable.class,
                         error -> assertThat(error.reason()).contains(uri));
-        assertThatError(
-                        () ->
-                                backend.vectorFields()
-                                        .searchSparse(
-                                                DOCS,
-                                                "terms",
-                                                component(1),
-                                                SparseWeighting.NONE,
-                                                THREE,
-                                                ReadCall.defaults(memory, deadline())))
+        assertThatError(() ->
+                        backend.vectorFields()
+                                .searchSparse(
+                                        DOCS,
+                                        "terms",
+                                        component(1),
+                                        SparseWeighting.NONE,
+                                        THREE,
+                                        ReadCall.defaults(memory, deadline())))
                 .isInstanceOfSatisfying(
                         LynseError.Unavailable.class,
                         error -> assertThat(error.reason()).contains(uri));
@@ -321,11 +317,8 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
     void anOutdatedMemberBlocksEveryEntryCallAndCommand() {
         cluster.b.reportFormatLevel(FormatLevel.STREAMS);
         String uri = cluster.authority.image().group(FakeCluster.SG1).primary().uri();
-        await().until(
-                        () ->
-                                cluster.health
-                                        .formatLevel(uri)
-                                        .equals(Optional.of(FormatLevel.STREAMS.number())));
+        await().until(() ->
+                cluster.health.formatLevel(uri).equals(Optional.of(FormatLevel.STREAMS.number())));
         for (Runnable call :
                 List.<Runnable>of(
                         this::createField,
@@ -423,10 +416,8 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
     @Test
     void theFirstEntryRecordsTheLevelForCoordinatorsThatHaveSeenNoMember() {
         writeBlob(backend, "a");
-        await().until(
-                        () ->
-                                cluster.authority.image().formatLevel()
-                                        == FormatLevel.ATTACHMENTS.number());
+        await().until(() ->
+                cluster.authority.image().formatLevel() == FormatLevel.ATTACHMENTS.number());
         var gate =
                 new FormatGate(
                         cluster.authority,

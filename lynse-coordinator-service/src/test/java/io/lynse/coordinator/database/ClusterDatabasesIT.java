@@ -285,16 +285,15 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
             assertThat(offHeap.usedBytes()).isGreaterThan(4_000_000);
         }
         try (var memory = new RequestMemory(heap, new MemoryBudget("outside the heap", 3 << 20))) {
-            assertThatThrownBy(
-                            () ->
-                                    cluster.backend
-                                            .reads()
-                                            .read(
-                                                    DOCS,
-                                                    new RowSelection.Head(rows),
-                                                    true,
-                                                    true,
-                                                    ReadCall.defaults(memory, deadline())))
+            assertThatThrownBy(() ->
+                            cluster.backend
+                                    .reads()
+                                    .read(
+                                            DOCS,
+                                            new RowSelection.Head(rows),
+                                            true,
+                                            true,
+                                            ReadCall.defaults(memory, deadline())))
                     .extracting(failed -> ((LynseException) failed).error())
                     .isInstanceOfAny(LynseError.PayloadTooLarge.class, LynseError.Overloaded.class);
         }
@@ -421,33 +420,27 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         add(Ids.of(1), vectors(1));
         cluster.a.setLargestStamp(ahead);
         cluster.b.setLargestStamp(ahead);
-        await().until(
-                        () -> {
-                            // Write a new row each time, until the coordinator's clock has advanced
-                            // past the stamp.
-                            cluster.backend
-                                    .writes()
-                                    .write(
-                                            DOCS,
-                                            new RowBatch(
-                                                    WriteKind.UPSERT,
-                                                    Vectors.of(new float[] {1, 1}),
-                                                    Ids.of(System.nanoTime()),
-                                                    FieldBlock.NONE),
-                                            null,
-                                            RequestMemory.unbounded(),
-                                            deadline());
-                            Rows last =
-                                    cluster.backend
-                                            .reads()
-                                            .read(
-                                                    DOCS,
-                                                    new RowSelection.Tail(1),
-                                                    false,
-                                                    false,
-                                                    readCall());
-                            return last.stamps()[0].clock() > ahead;
-                        });
+        await().until(() -> {
+            // Write a new row each time, until the coordinator's clock has advanced
+            // past the stamp.
+            cluster.backend
+                    .writes()
+                    .write(
+                            DOCS,
+                            new RowBatch(
+                                    WriteKind.UPSERT,
+                                    Vectors.of(new float[] {1, 1}),
+                                    Ids.of(System.nanoTime()),
+                                    FieldBlock.NONE),
+                            null,
+                            RequestMemory.unbounded(),
+                            deadline());
+            Rows last =
+                    cluster.backend
+                            .reads()
+                            .read(DOCS, new RowSelection.Tail(1), false, false, readCall());
+            return last.stamps()[0].clock() > ahead;
+        });
     }
 
     @Test
@@ -477,23 +470,21 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
     void durabilityCallsNeedTheCollection() {
         for (Durability durability : Durability.values()) {
             cluster.backend.maintenance().persist(DOCS, durability, deadline());
-            assertThatThrownBy(
-                            () ->
-                                    cluster.backend
-                                            .maintenance()
-                                            .persist(
-                                                    new CollectionName("db", "nope"),
-                                                    durability,
-                                                    deadline()))
+            assertThatThrownBy(() ->
+                            cluster.backend
+                                    .maintenance()
+                                    .persist(
+                                            new CollectionName("db", "nope"),
+                                            durability,
+                                            deadline()))
                     .hasMessage("Collection not found: nope");
-            assertThatThrownBy(
-                            () ->
-                                    cluster.backend
-                                            .maintenance()
-                                            .persist(
-                                                    new CollectionName("nope", "c"),
-                                                    durability,
-                                                    deadline()))
+            assertThatThrownBy(() ->
+                            cluster.backend
+                                    .maintenance()
+                                    .persist(
+                                            new CollectionName("nope", "c"),
+                                            durability,
+                                            deadline()))
                     .hasMessage("Database not found: nope");
         }
         assertThat(cluster.backend.maintenance().storagePath(DOCS, deadline()).groups())

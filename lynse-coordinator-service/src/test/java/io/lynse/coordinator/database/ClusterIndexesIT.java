@@ -32,11 +32,10 @@ class ClusterIndexesIT extends TwoGroupTestBase {
 
     @Test
     void approximateIndexRequiresARowInAnyGroup() {
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .maintenance()
+                                .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
                 .isInstanceOf(LynseException.class)
                 .hasMessage("Empty database");
         add(Ids.of(1), vectors(1));
@@ -61,11 +60,10 @@ class ClusterIndexesIT extends TwoGroupTestBase {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building");
         var request =
-                CompletableFuture.runAsync(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()));
+                CompletableFuture.runAsync(() ->
+                        cluster.backend
+                                .maintenance()
+                                .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()));
         await().until(() -> cluster.b.indexRequestCount() > 1);
         assertThat(request).isNotDone();
         cluster.b.index(false, false, "ready");
@@ -77,15 +75,14 @@ class ClusterIndexesIT extends TwoGroupTestBase {
     void groupThatMissedAMetricChangeStillScoresWithTheNewMetric() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.injectFault(Fault.OVERLOADED);
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .setIndex(
-                                                DOCS,
-                                                IndexMode.parse("FLAT-L2").orElseThrow(),
-                                                IndexParameters.NONE,
-                                                FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .maintenance()
+                                .setIndex(
+                                        DOCS,
+                                        IndexMode.parse("FLAT-L2").orElseThrow(),
+                                        IndexParameters.NONE,
+                                        FakeCluster.expiringDeadline()))
                 .hasMessageContaining("not enough memory")
                 .hasMessageContaining("the change is committed to the metadata");
 
@@ -108,23 +105,19 @@ class ClusterIndexesIT extends TwoGroupTestBase {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building; 20 rows not indexed yet");
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertThatThrownBy(
-                                                () ->
-                                                        cluster.backend
-                                                                .maintenance()
-                                                                .setIndex(
-                                                                        DOCS,
-                                                                        HNSW,
-                                                                        IndexParameters.NONE,
-                                                                        Deadline.after(
-                                                                                Duration.ofMillis(
-                                                                                        1500))))
-                                        .hasMessageContaining("the build continues")
-                                        .hasMessageContaining("building; 20 rows")
-                                        .extracting(failed -> ((LynseException) failed).error())
-                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
+                .untilAsserted(() ->
+                        assertThatThrownBy(() ->
+                                        cluster.backend
+                                                .maintenance()
+                                                .setIndex(
+                                                        DOCS,
+                                                        HNSW,
+                                                        IndexParameters.NONE,
+                                                        Deadline.after(Duration.ofMillis(1500))))
+                                .hasMessageContaining("the build continues")
+                                .hasMessageContaining("building; 20 rows")
+                                .extracting(failed -> ((LynseException) failed).error())
+                                .isInstanceOf(LynseError.OutcomeUnknown.class));
         assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
     }
 
@@ -132,11 +125,10 @@ class ClusterIndexesIT extends TwoGroupTestBase {
     void anIndexThatAPrimaryCannotBuildIsAConflictThatNamesTheReason() {
         add(Ids.range(0, 20), vectors(20));
         cluster.a.index(false, true, "exact: the heap is too small");
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .maintenance()
+                                .setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
                 .hasMessageContaining("the heap is too small")
                 .extracting(failed -> ((LynseException) failed).error())
                 .isInstanceOf(LynseError.Conflict.class);

@@ -25,18 +25,15 @@ class ClusterPropertiesIT extends TwoGroupTestBase {
         cluster.b.reportFormatLevel(FormatLevel.CLUSTER_SETTINGS);
         awaitLevel(FakeCluster.SG1, FormatLevel.CLUSTER_SETTINGS);
         CatalogOperations catalog = cluster.backend.catalog();
-        assertThatError(
-                        () ->
-                                catalog.updateProperties(
-                                        DOCS, Map.of("a", "1"), List.of(), deadline()))
+        assertThatError(() ->
+                        catalog.updateProperties(DOCS, Map.of("a", "1"), List.of(), deadline()))
                 .isInstanceOf(LynseError.Unavailable.class);
         assertThatError(() -> create("new", "")).isInstanceOf(LynseError.Unavailable.class);
-        assertThatError(
-                        () ->
-                                cluster.authority.propose(
-                                        new Command.DefineCollection(
-                                                new CollectionName("db", "new"), definition("")),
-                                        deadline()))
+        assertThatError(() ->
+                        cluster.authority.propose(
+                                new Command.DefineCollection(
+                                        new CollectionName("db", "new"), definition("")),
+                                deadline()))
                 .isInstanceOf(LynseError.Conflict.class);
         assertThat(catalog.properties(DOCS)).isEmpty();
         assertThat(catalog.listCollections("db")).hasSize(1);
@@ -49,10 +46,8 @@ class ClusterPropertiesIT extends TwoGroupTestBase {
         for (int i = 0; i < 32; i++) create("c" + i, largest);
         CatalogOperations catalog = cluster.backend.catalog();
         assertThatError(() -> create("extra", "")).isInstanceOf(LynseError.InvalidArgument.class);
-        assertThatError(
-                        () ->
-                                catalog.updateProperties(
-                                        DOCS, Map.of("a", ""), List.of(), deadline()))
+        assertThatError(() ->
+                        catalog.updateProperties(DOCS, Map.of("a", ""), List.of(), deadline()))
                 .isInstanceOf(LynseError.InvalidArgument.class);
         catalog.updateProperties(
                 new CollectionName("db", "c0"), Map.of(), List.of("k"), deadline());

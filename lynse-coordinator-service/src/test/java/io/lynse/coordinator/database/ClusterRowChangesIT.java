@@ -98,11 +98,10 @@ class ClusterRowChangesIT extends TwoGroupTestBase {
     private String upgradeOnlyFirstGroup() {
         cluster.a.reportFormatLevel(FormatLevel.ROW_CHANGES);
         String upgraded = cluster.authority.image().group(FakeCluster.SG0).primary().uri();
-        await().until(
-                        () ->
-                                cluster.health
-                                        .formatLevel(upgraded)
-                                        .equals(Optional.of(FormatLevel.ROW_CHANGES.number())));
+        await().until(() ->
+                cluster.health
+                        .formatLevel(upgraded)
+                        .equals(Optional.of(FormatLevel.ROW_CHANGES.number())));
         return cluster.authority.image().group(FakeCluster.SG1).primary().uri();
     }
 

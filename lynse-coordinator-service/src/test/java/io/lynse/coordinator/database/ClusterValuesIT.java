@@ -49,10 +49,8 @@ class ClusterValuesIT extends TwoGroupTestBase {
                         new OrderedId(RowId.of(86), 6L));
 
         cluster.b.reportFormatLevel(FormatLevel.CLUSTER_SETTINGS);
-        await().untilAsserted(
-                        () ->
-                                assertThatError(() -> facet(1))
-                                        .isInstanceOf(LynseError.Unavailable.class));
+        await().untilAsserted(() ->
+                assertThatError(() -> facet(1)).isInstanceOf(LynseError.Unavailable.class));
     }
 
     private List<ValueCount> facet(int limit) {

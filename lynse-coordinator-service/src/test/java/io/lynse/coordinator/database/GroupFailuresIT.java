@@ -53,24 +53,18 @@ class GroupFailuresIT extends TwoGroupTestBase {
                 .isInstanceOf(LynseException.class)
                 .extracting(failed -> ((LynseException) failed).error())
                 .asInstanceOf(type(LynseError.PartialWrite.class))
-                .satisfies(
-                        partial -> {
-                            assertThat(partial.refused()).contains(RowId.of(5));
-                            assertThat(partial.unknown()).isEmpty();
-                            assertThat(partial.written().size() + partial.refused().size())
-                                    .isEqualTo(20);
-                            assertThat(partial.reason()).contains("external id 5 already exists");
-                            assertThat(
-                                            cluster.backend
-                                                    .reads()
-                                                    .stats(
-                                                            DOCS,
-                                                            false,
-                                                            ReadContext.defaults(),
-                                                            deadline())
-                                                    .rows())
-                                    .isEqualTo(partial.written().size() + 1L);
-                        });
+                .satisfies(partial -> {
+                    assertThat(partial.refused()).contains(RowId.of(5));
+                    assertThat(partial.unknown()).isEmpty();
+                    assertThat(partial.written().size() + partial.refused().size()).isEqualTo(20);
+                    assertThat(partial.reason()).contains("external id 5 already exists");
+                    assertThat(
+                                    cluster.backend
+                                            .reads()
+                                            .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                            .rows())
+                            .isEqualTo(partial.written().size() + 1L);
+                });
     }
 
     @Test
@@ -148,20 +142,19 @@ class GroupFailuresIT extends TwoGroupTestBase {
             var vectors = new Vectors(rows, dimension, ElementType.FLOAT32, body.flip());
             writer =
                     Thread.ofVirtual()
-                            .start(
-                                    () ->
-                                            cluster.backend
-                                                    .writes()
-                                                    .write(
-                                                            DOCS,
-                                                            new RowBatch(
-                                                                    WriteKind.ADD,
-                                                                    vectors,
-                                                                    Ids.range(0, rows),
-                                                                    FieldBlock.NONE),
-                                                            null,
-                                                            memory,
-                                                            deadline()));
+                            .start(() ->
+                                    cluster.backend
+                                            .writes()
+                                            .write(
+                                                    DOCS,
+                                                    new RowBatch(
+                                                            WriteKind.ADD,
+                                                            vectors,
+                                                            Ids.range(0, rows),
+                                                            FieldBlock.NONE),
+                                                    null,
+                                                    memory,
+                                                    deadline()));
             await().until(() -> cluster.b.writeIds().size() == 1);
         } // the request's memory is closed while one part is still being retried
         cluster.a.injectFault(Fault.NONE);
@@ -255,15 +248,14 @@ class GroupFailuresIT extends TwoGroupTestBase {
         group.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         var errorMessage = new CompletableFuture<String>();
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try {
-                                add(Ids.of(existingId), vectors(1));
-                                errorMessage.complete("the write was accepted");
-                            } catch (LynseException failed) {
-                                errorMessage.complete(failed.error().message());
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        add(Ids.of(existingId), vectors(1));
+                        errorMessage.complete("the write was accepted");
+                    } catch (LynseException failed) {
+                        errorMessage.complete(failed.error().message());
+                    }
+                });
         await().until(() -> group.writeIds().size() == 2);
         group.injectFault(Fault.NONE);
         assertThat(errorMessage.join()).contains("external id " + existingId + " already exists");
@@ -272,66 +264,53 @@ class GroupFailuresIT extends TwoGroupTestBase {
     @Test
     void aWriteThatIsNeverConfirmedIsUnknownAtItsDeadline() {
         cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .writes()
-                                        .write(
-                                                DOCS,
-                                                batch(Ids.range(0, 20), vectors(20)),
-                                                null,
-                                                RequestMemory.unbounded(),
-                                                FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        DOCS,
+                                        batch(Ids.range(0, 20), vectors(20)),
+                                        null,
+                                        RequestMemory.unbounded(),
+                                        FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class)
                 .extracting(failed -> ((LynseException) failed).error())
                 .asInstanceOf(type(LynseError.PartialWrite.class))
-                .satisfies(
-                        partial -> {
-                            assertThat(partial.refused()).isEmpty();
-                            assertThat(partial.unknown()).isNotEmpty();
-                            assertThat(partial.unknown().size() + partial.written().size())
-                                    .isEqualTo(20);
-                        });
+                .satisfies(partial -> {
+                    assertThat(partial.refused()).isEmpty();
+                    assertThat(partial.unknown()).isNotEmpty();
+                    assertThat(partial.unknown().size() + partial.written().size()).isEqualTo(20);
+                });
     }
 
     @Test
     void searchErrorNamesTheUnavailableGroup() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.stop();
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .search()
-                                        .search(
-                                                DOCS,
-                                                new Query(
-                                                        new float[] {1, 1},
-                                                        new Query.Options(5, false, 0)),
-                                                readCall()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .search()
+                                .search(
+                                        DOCS,
+                                        new Query(
+                                                new float[] {1, 1}, new Query.Options(5, false, 0)),
+                                        readCall()))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1")
                 .extracting(failed -> ((LynseException) failed).error())
                 .isInstanceOf(LynseError.Unavailable.class);
-        await().until(
-                        () ->
-                                cluster.health
-                                                .node(
-                                                        cluster.authority
-                                                                .image()
-                                                                .group(SG1)
-                                                                .primary()
-                                                                .uri())
-                                                .map(NodeStatus::state)
-                                                .orElse(null)
-                                        == NodeState.UNHEALTHY);
-        await().untilAsserted(
-                        () ->
-                                assertThat(cluster.health.group(SG1))
-                                        .hasValueSatisfying(
-                                                status ->
-                                                        assertThat(status.reason())
-                                                                .contains("waiting for")
-                                                                .contains("unhealthy")));
+        await().until(() ->
+                cluster.health
+                                .node(cluster.authority.image().group(SG1).primary().uri())
+                                .map(NodeStatus::state)
+                                .orElse(null)
+                        == NodeState.UNHEALTHY);
+        await().untilAsserted(() ->
+                assertThat(cluster.health.group(SG1))
+                        .hasValueSatisfying(status ->
+                                assertThat(status.reason())
+                                        .contains("waiting for")
+                                        .contains("unhealthy")));
         cluster.b.start();
         cluster.awaitPrimary(SG1);
         assertThat(
@@ -351,32 +330,21 @@ class GroupFailuresIT extends TwoGroupTestBase {
     void wipedPrimaryIsNotPromotedAndStatusNamesTheExpectedNode() {
         Epoch before = cluster.epoch(SG1);
         cluster.b.wipe("replacement-node");
-        await().until(
-                        () ->
-                                cluster.health
-                                                .node(
-                                                        cluster.authority
-                                                                .image()
-                                                                .group(SG1)
-                                                                .primary()
-                                                                .uri())
-                                                .map(NodeStatus::state)
-                                                .orElse(null)
-                                        == NodeState.OTHER_NODE);
-        await().until(
-                        () ->
-                                cluster.health
-                                        .group(SG1)
-                                        .filter(status -> !status.hasPrimary())
-                                        .isPresent());
+        await().until(() ->
+                cluster.health
+                                .node(cluster.authority.image().group(SG1).primary().uri())
+                                .map(NodeStatus::state)
+                                .orElse(null)
+                        == NodeState.OTHER_NODE);
+        await().until(() ->
+                cluster.health.group(SG1).filter(status -> !status.hasPrimary()).isPresent());
         assertThat(cluster.epoch(SG1)).isEqualTo(before);
         assertThat(cluster.health.group(SG1))
-                .hasValueSatisfying(
-                        status ->
-                                assertThat(status.reason())
-                                        .contains("expects node node-b")
-                                        .contains("replacement-node")
-                                        .contains("wiped or swapped"));
+                .hasValueSatisfying(status ->
+                        assertThat(status.reason())
+                                .contains("expects node node-b")
+                                .contains("replacement-node")
+                                .contains("wiped or swapped"));
         assertThatThrownBy(() -> add(Ids.range(0, 20), vectors(20)))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1");
@@ -391,12 +359,11 @@ class GroupFailuresIT extends TwoGroupTestBase {
 
             // This period spans several probes, and each probe attempts the binding.
             await().during(Duration.ofSeconds(1))
-                    .until(
-                            () ->
-                                    forming.health
-                                            .node(uri)
-                                            .filter(node -> node.state() == NodeState.HEALTHY)
-                                            .isPresent());
+                    .until(() ->
+                            forming.health
+                                    .node(uri)
+                                    .filter(node -> node.state() == NodeState.HEALTHY)
+                                    .isPresent());
 
             forming.authority.setUnavailable(false);
             forming.awaitPrimary(SG1);
@@ -407,15 +374,14 @@ class GroupFailuresIT extends TwoGroupTestBase {
     void returningGroupAppliesMissedCreatesAndDrops() {
         var later = new CollectionName("db", "later");
         cluster.a.stop();
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .catalog()
-                                        .openCollection(
-                                                later,
-                                                UNSET_DIMENSION,
-                                                false,
-                                                FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .catalog()
+                                .openCollection(
+                                        later,
+                                        UNSET_DIMENSION,
+                                        false,
+                                        FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->
@@ -446,22 +412,19 @@ class GroupFailuresIT extends TwoGroupTestBase {
                 .maintenance()
                 .setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), deadline());
         cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .setIndex(
-                                                DOCS,
-                                                HNSW,
-                                                IndexParameters.of(HNSW, Map.of("m", 32)),
-                                                FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .maintenance()
+                                .setIndex(
+                                        DOCS,
+                                        HNSW,
+                                        IndexParameters.of(HNSW, Map.of("m", 32)),
+                                        FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg0");
         cluster.a.injectFault(Fault.NONE);
-        await().untilAsserted(
-                        () ->
-                                assertThat(cluster.a.indexParameters(cluster.id(DOCS)).getM())
-                                        .isEqualTo(32));
+        await().untilAsserted(() ->
+                assertThat(cluster.a.indexParameters(cluster.id(DOCS)).getM()).isEqualTo(32));
     }
 
     @Test

@@ -146,16 +146,15 @@ class KeyedWritesIT extends TwoGroupTestBase {
     void keyClaimIsRepeatedIfItsResponseIsLost() {
         cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         Ids ids = Ids.of(idIn(FakeCluster.SG1));
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .writes()
-                                        .write(
-                                                DOCS,
-                                                batch(ids, WriteKind.ADD, 1),
-                                                keyOf(FakeCluster.SG0),
-                                                RequestMemory.unbounded(),
-                                                FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        DOCS,
+                                        batch(ids, WriteKind.ADD, 1),
+                                        keyOf(FakeCluster.SG0),
+                                        RequestMemory.unbounded(),
+                                        FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed ->
@@ -251,16 +250,15 @@ class KeyedWritesIT extends TwoGroupTestBase {
                         Vectors.of(new float[] {1, 2, 3}),
                         Ids.of(5),
                         FieldBlock.NONE);
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .writes()
-                                        .write(
-                                                DOCS,
-                                                longer,
-                                                key("k"),
-                                                RequestMemory.unbounded(),
-                                                deadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        DOCS,
+                                        longer,
+                                        key("k"),
+                                        RequestMemory.unbounded(),
+                                        deadline()))
                 .hasMessageContaining("Dimension mismatch");
         assertThatThrownBy(() -> write(Ids.of(5, 5), key("k")))
                 .hasMessageContaining("duplicate external id 5");
@@ -296,16 +294,15 @@ class KeyedWritesIT extends TwoGroupTestBase {
                         Vectors.of(new float[][] {{1, 1}, {1, 70_000}}),
                         Ids.range(0, 2),
                         FieldBlock.NONE);
-        assertThatThrownBy(
-                        () ->
-                                cluster.backend
-                                        .writes()
-                                        .write(
-                                                halves,
-                                                tooLarge,
-                                                key("k"),
-                                                RequestMemory.unbounded(),
-                                                deadline()))
+        assertThatThrownBy(() ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        halves,
+                                        tooLarge,
+                                        key("k"),
+                                        RequestMemory.unbounded(),
+                                        deadline()))
                 .hasMessage("the value 70000.0 of row 1 is out of range for float16");
         assertThat(entries()).isEqualTo(entries);
         assertThat(write(Ids.of(1), key("k"))).isEqualTo(Ids.of(1));

@@ -40,14 +40,13 @@ class LeadershipIT {
     void standbyReportsNodesToTheLeaderAndProposesNothing() {
         cluster.leadership.set(null);
         cluster.startMonitoring();
-        await().until(
-                        () ->
-                                cluster.peers.sent().stream()
-                                                .filter(LeadershipIT::isNodeReport)
-                                                .map(sent -> sent.message().group())
-                                                .distinct()
-                                                .count()
-                                        == 2);
+        await().until(() ->
+                cluster.peers.sent().stream()
+                                .filter(LeadershipIT::isNodeReport)
+                                .map(sent -> sent.message().group())
+                                .distinct()
+                                .count()
+                        == 2);
         assertThat(cluster.peers.sent()).allMatch(sent -> sent.to().equals("leader"));
         assertThat(cluster.authority.commands()).isEmpty();
     }
@@ -72,19 +71,13 @@ class LeadershipIT {
         ClusterImage before = cluster.authority.image();
         cluster.leadership.set(earlier);
         cluster.startMonitoring();
-        await().until(
-                        () ->
-                                cluster.authority.commands().stream()
-                                                .filter(
-                                                        command ->
-                                                                command
-                                                                                instanceof
-                                                                                Command.UnderLease
-                                                                                        led
-                                                                        && led.lease()
-                                                                                .equals(earlier))
-                                                .count()
-                                        >= 4);
+        await().until(() ->
+                cluster.authority.commands().stream()
+                                .filter(command ->
+                                        command instanceof Command.UnderLease led
+                                                && led.lease().equals(earlier))
+                                .count()
+                        >= 4);
         Deadline deadline = Deadline.after(Duration.ofSeconds(10));
         for (Runnable change :
                 List.<Runnable>of(
@@ -133,28 +126,24 @@ class LeadershipIT {
         cluster.leadership.set(null);
         String uri = cluster.authority.image().group(FakeCluster.SG0).primary().uri();
         cluster.alarms.reportNode(uri);
-        await().until(
-                        () ->
-                                cluster.peers
-                                        .sent()
-                                        .contains(
-                                                new RecordingPeers.Sent(
-                                                        "leader",
-                                                        new CoordinatorPeers.Message.MonitorEvent(
-                                                                FakeCluster.SG0,
-                                                                new GroupMonitorCore.Event
-                                                                        .Suspected(uri)))));
+        await().until(() ->
+                cluster.peers
+                        .sent()
+                        .contains(
+                                new RecordingPeers.Sent(
+                                        "leader",
+                                        new CoordinatorPeers.Message.MonitorEvent(
+                                                FakeCluster.SG0,
+                                                new GroupMonitorCore.Event.Suspected(uri)))));
         cluster.alarms.reportCatalog(FakeCluster.SG1);
-        await().until(
-                        () ->
-                                cluster.peers
-                                        .sent()
-                                        .contains(
-                                                new RecordingPeers.Sent(
-                                                        "leader",
-                                                        new CoordinatorPeers.Message
-                                                                .CatalogSuspected(
-                                                                FakeCluster.SG1))));
+        await().until(() ->
+                cluster.peers
+                        .sent()
+                        .contains(
+                                new RecordingPeers.Sent(
+                                        "leader",
+                                        new CoordinatorPeers.Message.CatalogSuspected(
+                                                FakeCluster.SG1))));
     }
 
     /** Makes another coordinator acquire the lease. */

@@ -49,25 +49,23 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
     void partialRecreateIsReportedAsOutcomeUnknown() {
         cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
 
-        assertThatError(
-                        () ->
-                                cluster.backend
-                                        .catalog()
-                                        .openCollection(
-                                                DOCS,
-                                                UNSET_DIMENSION,
-                                                true,
-                                                FakeCluster.expiringDeadline()))
+        assertThatError(() ->
+                        cluster.backend
+                                .catalog()
+                                .openCollection(
+                                        DOCS,
+                                        UNSET_DIMENSION,
+                                        true,
+                                        FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message)
                 .asString()
                 .contains("a retry will first drop whatever exists by then")
                 .contains("shard group sg0");
-        assertThatError(
-                        () ->
-                                cluster.backend
-                                        .catalog()
-                                        .createDatabase("db", true, FakeCluster.expiringDeadline()))
+        assertThatError(() ->
+                        cluster.backend
+                                .catalog()
+                                .createDatabase("db", true, FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseError.OutcomeUnknown.class);
     }
 
@@ -80,17 +78,15 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
         var other = new CollectionName("db", "other");
         cluster.a.reportLargestCollectionId(cluster.authority.image().nextCollectionId());
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                cluster.health
-                                        .outdatedMetadataReason(cluster.authority.image())
-                                        .isPresent());
+                .until(() ->
+                        cluster.health
+                                .outdatedMetadataReason(cluster.authority.image())
+                                .isPresent());
 
-        assertThatError(
-                        () ->
-                                cluster.backend
-                                        .catalog()
-                                        .openCollection(other, UNSET_DIMENSION, false, deadline()))
+        assertThatError(() ->
+                        cluster.backend
+                                .catalog()
+                                .openCollection(other, UNSET_DIMENSION, false, deadline()))
                 .isInstanceOf(LynseError.Conflict.class)
                 .extracting(LynseError::message)
                 .asString()
@@ -112,13 +108,9 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
         cluster.b.close();
         var restarted = cluster.backend(cluster.authority, cluster.groups).catalog();
 
-        assertThatError(
-                        () ->
-                                restarted.openCollection(
-                                        other,
-                                        UNSET_DIMENSION,
-                                        false,
-                                        FakeCluster.expiringDeadline()))
+        assertThatError(() ->
+                        restarted.openCollection(
+                                other, UNSET_DIMENSION, false, FakeCluster.expiringDeadline()))
                 .isNotInstanceOf(LynseError.OutcomeUnknown.class);
         assertThat(restarted.collectionExists(other)).isFalse();
     }
@@ -130,11 +122,8 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
         cluster.backend.writes().setDeleted(DOCS, Ids.range(0, 20), true, null, deadline());
         cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
 
-        assertThatError(
-                        () ->
-                                cluster.backend
-                                        .maintenance()
-                                        .compact(DOCS, FakeCluster.expiringDeadline()))
+        assertThatError(() ->
+                        cluster.backend.maintenance().compact(DOCS, FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message)
                 .asString()

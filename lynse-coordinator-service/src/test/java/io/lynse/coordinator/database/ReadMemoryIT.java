@@ -79,22 +79,19 @@ class ReadMemoryIT {
     void abandonedReadHoldsItsMemoryUntilAllGroupsRespond() throws InterruptedException {
         var requested = new CountDownLatch(1);
         var slow = new CountDownLatch(1);
-        cluster.b.setRowsSender(
-                (response, reply) -> {
-                    requested.countDown();
-                    awaitLatch(slow);
-                    FakeShard.sendInOneChunk(response, reply);
-                });
+        cluster.b.setRowsSender((response, reply) -> {
+            requested.countDown();
+            awaitLatch(slow);
+            FakeShard.sendInOneChunk(response, reply);
+        });
         Thread reader =
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    try (RequestMemory memory = memory()) {
-                                        read(memory);
-                                    } catch (
-                                            LynseException _) { // expected: the read is interrupted
-                                    }
-                                });
+                        .start(() -> {
+                            try (RequestMemory memory = memory()) {
+                                read(memory);
+                            } catch (LynseException _) { // expected: the read is interrupted
+                            }
+                        });
         requested.await();
         // The other group's response is complete and has been counted.
         await().until(() -> heap.usedBytes() > 0);
@@ -107,9 +104,8 @@ class ReadMemoryIT {
 
     @Test
     void invalidResponseFailsAndReleasesItsMemory() {
-        cluster.a.setRowsSender(
-                (response, reply) ->
-                        FakeShard.sendInOneChunk(response.concat(otherDimension()), reply));
+        cluster.a.setRowsSender((response, reply) ->
+                FakeShard.sendInOneChunk(response.concat(otherDimension()), reply));
         assertThatThrownBy(
                         () -> {
                             try (RequestMemory memory = memory()) {
@@ -126,26 +122,18 @@ class ReadMemoryIT {
     void interruptedResponseReleasesItsMemoryBeforeTheRetry() {
         long expected = heldAfterARead();
         var attempts = new AtomicInteger();
-        cluster.a.setRowsSender(
-                (response, reply) -> {
-                    if (attempts.getAndIncrement() > 0) {
-                        FakeShard.sendInOneChunk(response, reply);
-                        return;
-                    }
-                    reply.onNext(
-                            Chunk.newBuilder()
-                                    .setData(response.substring(0, response.size() - 1))
-                                    .build());
-                    // The vectors of both groups have arrived.
-                    await().until(
-                                    () ->
-                                            offHeap.usedBytes()
-                                                    >= (long) ROWS * DIMENSION * Float.BYTES);
-                    reply.onError(
-                            Status.UNAVAILABLE
-                                    .withDescription("connection reset")
-                                    .asRuntimeException());
-                });
+        cluster.a.setRowsSender((response, reply) -> {
+            if (attempts.getAndIncrement() > 0) {
+                FakeShard.sendInOneChunk(response, reply);
+                return;
+            }
+            reply.onNext(
+                    Chunk.newBuilder().setData(response.substring(0, response.size() - 1)).build());
+            // The vectors of both groups have arrived.
+            await().until(() -> offHeap.usedBytes() >= (long) ROWS * DIMENSION * Float.BYTES);
+            reply.onError(
+                    Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
+        });
         assertThat(heldAfterARead()).isEqualTo(expected);
         assertThat(attempts).hasValue(2);
     }

@@ -52,10 +52,8 @@ class UnknownShardsIT extends TwoGroupTestBase {
 
     @Test
     void theFinalizationWaitsOnlyForDropsThatTheReconciliationApplies() {
-        assertThatError(
-                        () ->
-                                monitor(new InMemoryAuthority(dropped()))
-                                        .requireDropsApplied(deadline()))
+        assertThatError(() ->
+                        monitor(new InMemoryAuthority(dropped())).requireDropsApplied(deadline()))
                 .isInstanceOf(LynseError.Unavailable.class);
 
         for (var metadata :

@@ -48,16 +48,15 @@ class WritesWithoutMetadataIT extends TwoGroupTestBase {
         add(Ids.of(5), vectors(1));
         cluster.a.injectFault(Fault.HANGS);
 
-        assertThatError(
-                        () ->
-                                cluster.backend
-                                        .writes()
-                                        .write(
-                                                DOCS,
-                                                batch(null, vectors(1)),
-                                                null,
-                                                RequestMemory.unbounded(),
-                                                Deadline.after(Duration.ofSeconds(1))))
+        assertThatError(() ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        DOCS,
+                                        batch(null, vectors(1)),
+                                        null,
+                                        RequestMemory.unbounded(),
+                                        Deadline.after(Duration.ofSeconds(1))))
                 .isInstanceOf(LynseError.Unavailable.class);
     }
 
@@ -86,16 +85,14 @@ class WritesWithoutMetadataIT extends TwoGroupTestBase {
 
         assertThatError(() -> add(null, vectors(20)))
                 .asInstanceOf(type(LynseError.PartialWrite.class))
-                .satisfies(
-                        partial -> {
-                            assertThat(partial.written()).isNotEmpty();
-                            assertThat(partial.refused()).isNotEmpty();
-                            assertThat(partial.unknown()).isEmpty();
-                            assertThat(partial.written().size() + partial.refused().size())
-                                    .isEqualTo(20);
-                            assertThat(partial.reason()).contains("simulated metadata outage");
-                            assertThat(rows()).isEqualTo(partial.written().size() + 42L);
-                        });
+                .satisfies(partial -> {
+                    assertThat(partial.written()).isNotEmpty();
+                    assertThat(partial.refused()).isNotEmpty();
+                    assertThat(partial.unknown()).isEmpty();
+                    assertThat(partial.written().size() + partial.refused().size()).isEqualTo(20);
+                    assertThat(partial.reason()).contains("simulated metadata outage");
+                    assertThat(rows()).isEqualTo(partial.written().size() + 42L);
+                });
     }
 
     private long rows() {

@@ -110,11 +110,10 @@ class MonitorSchedulerTest {
                 long neverExpires = System.nanoTime() + Duration.ofDays(1).toNanos();
                 await().atMost(LONG)
                         .during(interval.multipliedBy(PROBES))
-                        .until(
-                                () -> {
-                                    health.idleDetector().record(poll, neverExpires);
-                                    return probes.getAndSet(0) == 0;
-                                });
+                        .until(() -> {
+                            health.idleDetector().record(poll, neverExpires);
+                            return probes.getAndSet(0) == 0;
+                        });
 
                 context.alarms().reportNode(NODE);
 

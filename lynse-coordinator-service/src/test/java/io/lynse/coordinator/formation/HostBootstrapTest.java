@@ -51,16 +51,15 @@ class HostBootstrapTest {
 
     @Test
     void theTimeoutNamesTheUnreachableSeedAndTheCause() {
-        assertThatThrownBy(
-                        () ->
-                                resolve(
-                                        host("a"),
-                                        (uri, _, _) -> {
-                                            if (uri.equals("grpc://c:9400")) {
-                                                throw new LynseException(DOWN);
-                                            }
-                                            return seedAt(uri).report();
-                                        }))
+        assertThatThrownBy(() ->
+                        resolve(
+                                host("a"),
+                                (uri, _, _) -> {
+                                    if (uri.equals("grpc://c:9400")) {
+                                        throw new LynseException(DOWN);
+                                    }
+                                    return seedAt(uri).report();
+                                }))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("c:9400", "connection refused");
     }
@@ -127,10 +126,9 @@ class HostBootstrapTest {
     void aRejectedRegistrationIsNotRetried() {
         var authority = new ScriptedAuthority(new LynseError.Conflict("the name is in use"));
         HostImage self = host("d").image();
-        assertThatThrownBy(
-                        () ->
-                                HostBootstrap.register(
-                                        self, authority, Deadline.after(Duration.ofMinutes(1))))
+        assertThatThrownBy(() ->
+                        HostBootstrap.register(
+                                self, authority, Deadline.after(Duration.ofMinutes(1))))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("the name is in use");
         assertThat(authority.proposed).hasSize(1);

@@ -95,11 +95,9 @@ class HostedProbeIT {
         server.shutdownNow().awaitTermination();
 
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(lost)
-                                        .containsExactlyInAnyOrder(
-                                                host + "/g00-1", host + "/g01-2"));
+                .untilAsserted(() ->
+                        assertThat(lost)
+                                .containsExactlyInAnyOrder(host + "/g00-1", host + "/g01-2"));
         await().atMost(TIMEOUT)
                 .until(() -> probe("g00-1") instanceof ProbeResult.ConnectionRefused);
     }

@@ -279,12 +279,9 @@ class NodeProbeIT {
 
     @Test
     void toleratesATinyTimeout() {
-        assertThatCode(
-                        () ->
-                                probe.probe(
-                                        uri(node.getAddress().getPort()),
-                                        ASSIGNMENT,
-                                        Duration.ofNanos(3)))
+        assertThatCode(() ->
+                        probe.probe(
+                                uri(node.getAddress().getPort()), ASSIGNMENT, Duration.ofNanos(3)))
                 .doesNotThrowAnyException();
     }
 

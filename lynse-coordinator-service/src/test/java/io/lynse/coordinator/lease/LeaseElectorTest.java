@@ -70,14 +70,13 @@ class LeaseElectorTest {
         assertThat(c1.status().role()).isEqualTo(CoordinatorRole.SINGLE);
         assertThat(c1.status().leader())
                 .isNotNull()
-                .satisfies(
-                        leader -> {
-                            assertThat(leader.id()).isEqualTo("c1");
-                            assertThat(leader.uri()).isEqualTo("http://c1:1");
-                            assertThat(leader.self()).isTrue();
-                            assertThat(Duration.between(leader.updatedAt(), leader.expiresAt()))
-                                    .isEqualTo(Duration.ofSeconds(5));
-                        });
+                .satisfies(leader -> {
+                    assertThat(leader.id()).isEqualTo("c1");
+                    assertThat(leader.uri()).isEqualTo("http://c1:1");
+                    assertThat(leader.self()).isTrue();
+                    assertThat(Duration.between(leader.updatedAt(), leader.expiresAt()))
+                            .isEqualTo(Duration.ofSeconds(5));
+                });
     }
 
     /**
@@ -119,11 +118,10 @@ class LeaseElectorTest {
         assertThat(c2.status().role()).isEqualTo(CoordinatorRole.STANDBY);
         assertThat(c2.awaitLeader(Deadline.after(Duration.ZERO)))
                 .isNotNull()
-                .satisfies(
-                        leader -> {
-                            assertThat(leader.uri()).isEqualTo("http://c1:1");
-                            assertThat(leader.self()).isFalse();
-                        });
+                .satisfies(leader -> {
+                    assertThat(leader.uri()).isEqualTo("http://c1:1");
+                    assertThat(leader.self()).isFalse();
+                });
     }
 
     @Test
@@ -369,10 +367,9 @@ class LeaseElectorTest {
     void standbyProposesNothing() {
         pollUntilIdle(c1, c2);
         List<Command> before = metadata.commands();
-        assertNoLeader(
-                () ->
-                        new LeaderCommands(metadata, c2)
-                                .propose(new Command.CreateDatabase("db"), deadline()));
+        assertNoLeader(() ->
+                new LeaderCommands(metadata, c2)
+                        .propose(new Command.CreateDatabase("db"), deadline()));
         assertThat(metadata.commands()).isEqualTo(before);
     }
 
@@ -383,26 +380,24 @@ class LeaseElectorTest {
         c1.stepDown("test");
         pollUntilIdle(c1, c2);
         ClusterImage before = metadata.image();
-        assertNoLeader(
-                () ->
-                        new LeaderCommands(metadata, new FixedLeadership(FIRST))
-                                .propose(new Command.CreateDatabase("db"), deadline()));
+        assertNoLeader(() ->
+                new LeaderCommands(metadata, new FixedLeadership(FIRST))
+                        .propose(new Command.CreateDatabase("db"), deadline()));
         assertThat(metadata.image()).isEqualTo(before);
     }
 
     @Test
     void commandRejectionIsPassedToTheCaller() {
         pollUntilIdle(c1);
-        assertThatThrownBy(
-                        () ->
-                                new LeaderCommands(metadata, c1)
-                                        .propose(
-                                                new Command.Promote(
-                                                        new ShardGroupId("sg0"),
-                                                        new MemberImage("http://a:1", null),
-                                                        new Epoch(1),
-                                                        new Epoch(1)),
-                                                deadline()))
+        assertThatThrownBy(() ->
+                        new LeaderCommands(metadata, c1)
+                                .propose(
+                                        new Command.Promote(
+                                                new ShardGroupId("sg0"),
+                                                new MemberImage("http://a:1", null),
+                                                new Epoch(1),
+                                                new Epoch(1)),
+                                        deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->
@@ -415,10 +410,9 @@ class LeaseElectorTest {
     void rejectionIsKeptIfTheLeaseCannotBeChecked() {
         pollUntilIdle(c1, c2);
         metadata.failConfirmedReads();
-        assertThatThrownBy(
-                        () ->
-                                new LeaderCommands(metadata, new FixedLeadership(FIRST.next()))
-                                        .propose(new Command.CreateDatabase("db"), deadline()))
+        assertThatThrownBy(() ->
+                        new LeaderCommands(metadata, new FixedLeadership(FIRST.next()))
+                                .propose(new Command.CreateDatabase("db"), deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->

@@ -57,13 +57,12 @@ class RowsMergeTest {
                         .toList();
         List<Rows> tails =
                 byGroup.stream()
-                        .map(
-                                rows ->
-                                        packed(
-                                                rows.stream()
-                                                        .sorted(ORDER)
-                                                        .skip(Math.max(0, rows.size() - n))
-                                                        .toList()))
+                        .map(rows ->
+                                packed(
+                                        rows.stream()
+                                                .sorted(ORDER)
+                                                .skip(Math.max(0, rows.size() - n))
+                                                .toList()))
                         .toList();
         assertThat(ids(RowsMerge.head(heads, n, MEMORY)))
                 .isEqualTo(all.stream().limit(n).map(Row::id).toList());

@@ -68,19 +68,18 @@ class HostFormationPolicyTest {
                         List.of(
                                 FormationPolicy.decide(List.of(A), states, null),
                                 FormationPolicy.decide(List.of(A), states, "one")))
-                .allSatisfy(
-                        decision ->
-                                assertThat(decision)
-                                        .isInstanceOfSatisfying(
-                                                FormationDecision.Fail.class,
-                                                fail ->
-                                                        assertThat(fail.reason())
-                                                                .contains(
-                                                                        "cluster.seeds",
-                                                                        "--restore-from-bucket")
-                                                                .doesNotContainPattern(
-                                                                        "--(?!restore-from-|config"
-                                                                                + " )")));
+                .allSatisfy(decision ->
+                        assertThat(decision)
+                                .isInstanceOfSatisfying(
+                                        FormationDecision.Fail.class,
+                                        fail ->
+                                                assertThat(fail.reason())
+                                                        .contains(
+                                                                "cluster.seeds",
+                                                                "--restore-from-bucket")
+                                                        .doesNotContainPattern(
+                                                                "--(?!restore-from-|config"
+                                                                        + " )")));
     }
 
     @Test

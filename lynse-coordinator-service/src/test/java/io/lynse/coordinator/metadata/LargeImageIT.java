@@ -142,25 +142,22 @@ class LargeImageIT {
         var random = new Random(7);
         var collections = new TreeMap<String, CollectionImage>();
         image.collections()
-                .forEach(
-                        (name, old) -> {
-                            List<ShardGroupId> table =
-                                    random.ints(BUCKETS, 0, GROUPS.size())
-                                            .mapToObj(GROUPS::get)
-                                            .toList();
-                            collections.put(
-                                    name,
-                                    new CollectionImage(
-                                            old.id(),
-                                            old.name(),
-                                            old.dimension(),
-                                            old.elementType(),
-                                            old.description(),
-                                            old.indexMode(),
-                                            old.indexParameters(),
-                                            BucketTable.of(table),
-                                            old.nextId()));
-                        });
+                .forEach((name, old) -> {
+                    List<ShardGroupId> table =
+                            random.ints(BUCKETS, 0, GROUPS.size()).mapToObj(GROUPS::get).toList();
+                    collections.put(
+                            name,
+                            new CollectionImage(
+                                    old.id(),
+                                    old.name(),
+                                    old.dimension(),
+                                    old.elementType(),
+                                    old.description(),
+                                    old.indexMode(),
+                                    old.indexParameters(),
+                                    BucketTable.of(table),
+                                    old.nextId()));
+                });
         return new ClusterImage(
                 image.clusterId(),
                 image.metaEpoch(),

@@ -254,11 +254,10 @@ class OwnerRepairPolicyTest {
             assertThat(diagnosis.problems()).isEmpty();
         } else {
             assertThat(diagnosis.problems())
-                    .anySatisfy(
-                            problem -> {
-                                assertThat(problem.code()).isEqualTo(code);
-                                assertThat(problem.message()).contains(detail);
-                            });
+                    .anySatisfy(problem -> {
+                        assertThat(problem.code()).isEqualTo(code);
+                        assertThat(problem.message()).contains(detail);
+                    });
         }
     }
 
@@ -325,11 +324,10 @@ class OwnerRepairPolicyTest {
         return text.isEmpty()
                 ? List.of()
                 : Arrays.stream(text.split(" "))
-                        .map(
-                                each ->
-                                        new OwnerState.Owner(
-                                                new NodeId(each.substring(0, each.indexOf('@'))),
-                                                "host:" + each.substring(each.indexOf('@') + 1)))
+                        .map(each ->
+                                new OwnerState.Owner(
+                                        new NodeId(each.substring(0, each.indexOf('@'))),
+                                        "host:" + each.substring(each.indexOf('@') + 1)))
                         .toList();
     }
 }

@@ -78,10 +78,9 @@ class QuorumHealthTest {
                 health(List.of(A, B, C), owner(A, null, 7), unresponsive(B), unresponsive(C));
         assertThat(health.hasQuorum()).isFalse();
         assertThat(health.problems())
-                .anyMatch(
-                        problem ->
-                                problem.code() == ProblemCode.METADATA_NO_QUORUM
-                                        && problem.message().contains("2 of 3"));
+                .anyMatch(problem ->
+                        problem.code() == ProblemCode.METADATA_NO_QUORUM
+                                && problem.message().contains("2 of 3"));
         assertThat(health.noQuorumMessage())
                 .contains(
                         "http://a:1: the node has no Raft leader",
@@ -175,10 +174,9 @@ class QuorumHealthTest {
         assertThat(health.hasQuorum()).isTrue();
         assertThat(health.problems())
                 .singleElement()
-                .matches(
-                        problem ->
-                                problem.code() == ProblemCode.METADATA_NOT_REPLICATED
-                                        && problem.message().contains("http://a:1"));
+                .matches(problem ->
+                        problem.code() == ProblemCode.METADATA_NOT_REPLICATED
+                                && problem.message().contains("http://a:1"));
     }
 
     private record Response(NodeAddress node, @Nullable OwnerState state) {}

@@ -219,15 +219,13 @@ class RaftMetadataAuthorityTest {
                             .build());
             await().atMost(TIMEOUT).until(() -> authority.quorumHealth().rollback() != null);
             assertThat(authority.quorumHealth().problems())
-                    .anyMatch(
-                            problem ->
-                                    problem.code() == ProblemCode.METADATA_ROLLED_BACK
-                                            && problem.message()
-                                                    .contains(
-                                                            "at version 2, but this coordinator has"
-                                                                    + " seen version 3")
-                                            && problem.message()
-                                                    .contains(MetadataRecovery.COMMAND));
+                    .anyMatch(problem ->
+                            problem.code() == ProblemCode.METADATA_ROLLED_BACK
+                                    && problem.message()
+                                            .contains(
+                                                    "at version 2, but this coordinator has"
+                                                            + " seen version 3")
+                                    && problem.message().contains(MetadataRecovery.COMMAND));
             for (ThrowingCallable request :
                     List.<ThrowingCallable>of(
                             () -> authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))),

@@ -102,10 +102,9 @@ class RecoveryPolicyTest {
                 .contains(B + ": API key rejected")
                 .noneMatch(problem -> problem.contains("an empty node"));
         assertThat(decide(empty("a", 3), new NodeResponse(null, null)).problems())
-                .anyMatch(
-                        problem ->
-                                problem.contains(B + " did not respond")
-                                        && problem.contains("start an empty node at this address"));
+                .anyMatch(problem ->
+                        problem.contains(B + " did not respond")
+                                && problem.contains("start an empty node at this address"));
         assertThat(
                         decide(
                                         empty("a", 3),

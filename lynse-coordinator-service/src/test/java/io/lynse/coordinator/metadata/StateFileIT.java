@@ -174,11 +174,8 @@ class StateFileIT {
         write();
         Files.createDirectory(file.resolveSibling("cluster_state.cache.json.tmp"));
         try (var state = StateFile.open(file)) {
-            assertThatThrownBy(
-                            () ->
-                                    state.write(
-                                            IMAGE.apply(
-                                                    new MetadataRecord.DatabaseCreated("more"))))
+            assertThatThrownBy(() ->
+                            state.write(IMAGE.apply(new MetadataRecord.DatabaseCreated("more"))))
                     .isInstanceOf(UncheckedIOException.class);
             assertThat(state.read()).isEqualTo(new StateFile.Content.Image(IMAGE));
         }

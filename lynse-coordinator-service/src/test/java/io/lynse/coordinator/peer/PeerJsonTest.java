@@ -79,11 +79,9 @@ class PeerJsonTest {
     /** Such events are local to one coordinator's monitor. */
     @Test
     void rejectsLocalEvents() {
-        assertThatThrownBy(
-                        () ->
-                                PeerJson.encode(
-                                        new Message.MonitorEvent(
-                                                SG0, new Event.ProposalCompleted())))
+        assertThatThrownBy(() ->
+                        PeerJson.encode(
+                                new Message.MonitorEvent(SG0, new Event.ProposalCompleted())))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

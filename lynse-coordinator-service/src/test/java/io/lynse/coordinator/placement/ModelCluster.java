@@ -75,18 +75,16 @@ final class ModelCluster {
     private Map<String, HostDisk> disks() {
         var view = new PlacementView(image, liveness, Set.of());
         var disks = new HashMap<String, HostDisk>();
-        diskBytes.forEach(
-                (name, total) -> {
-                    var sizes = new HashMap<String, Long>();
-                    for (PlacedMember member : view.membersOn(hostIn(view, name))) {
-                        if (member.inSync() || unresponsive.contains(member.uri()))
-                            sizes.put(
-                                    memberName(member.uri()),
-                                    groupBytes.getOrDefault(member.group(), 0L));
-                    }
-                    long used = sizes.values().stream().mapToLong(bytes -> bytes).sum();
-                    disks.put(name, new HostDisk(total, total - used, sizes));
-                });
+        diskBytes.forEach((name, total) -> {
+            var sizes = new HashMap<String, Long>();
+            for (PlacedMember member : view.membersOn(hostIn(view, name))) {
+                if (member.inSync() || unresponsive.contains(member.uri()))
+                    sizes.put(
+                            memberName(member.uri()), groupBytes.getOrDefault(member.group(), 0L));
+            }
+            long used = sizes.values().stream().mapToLong(bytes -> bytes).sum();
+            disks.put(name, new HostDisk(total, total - used, sizes));
+        });
         return disks;
     }
 

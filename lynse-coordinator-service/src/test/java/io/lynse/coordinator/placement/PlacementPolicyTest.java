@@ -214,12 +214,11 @@ class PlacementPolicyTest {
 
         assertThat(view.topology().nextSerial() - firstSerial).isEqualTo(9);
         assertThat(view.hosts())
-                .allSatisfy(
-                        host ->
-                                assertThat(view.membersOn(host))
-                                        .hasSize(9)
-                                        .filteredOn(PlacedMember::primary)
-                                        .hasSize(3));
+                .allSatisfy(host ->
+                        assertThat(view.membersOn(host))
+                                .hasSize(9)
+                                .filteredOn(PlacedMember::primary)
+                                .hasSize(3));
     }
 
     @Test

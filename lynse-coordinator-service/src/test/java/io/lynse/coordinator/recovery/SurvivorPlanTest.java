@@ -374,15 +374,14 @@ class SurvivorPlanTest {
     private static ClusterImage image() {
         List<HostImage> hosts =
                 Stream.of("a", "b", "c")
-                        .map(
-                                name ->
-                                        new HostImage(
-                                                name,
-                                                new NodeId(name),
-                                                uri(name),
-                                                Set.of(HostRole.values()),
-                                                "",
-                                                false))
+                        .map(name ->
+                                new HostImage(
+                                        name,
+                                        new NodeId(name),
+                                        uri(name),
+                                        Set.of(HostRole.values()),
+                                        "",
+                                        false))
                         .toList();
         ClusterImage image = ClusterImage.initial("one", 16, 1, 3, List.of("a:9400"), hosts);
         for (MemberImage member : image.group(GROUP).members()) {

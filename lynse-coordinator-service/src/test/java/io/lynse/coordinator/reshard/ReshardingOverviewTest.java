@@ -98,12 +98,11 @@ class ReshardingOverviewTest {
         assertThat(problems(COPYING, "", 3)).isEmpty();
         assertThat(problems(COPYING, "disk full", 3))
                 .singleElement()
-                .satisfies(
-                        problem -> {
-                            assertThat(problem.code()).isEqualTo("resharding_failing");
-                            assertThat(problem.cause()).contains("db/docs", "disk full");
-                            assertThat(problem.command()).endsWith("db/docs --cancel");
-                        });
+                .satisfies(problem -> {
+                    assertThat(problem.code()).isEqualTo("resharding_failing");
+                    assertThat(problem.cause()).contains("db/docs", "disk full");
+                    assertThat(problem.command()).endsWith("db/docs --cancel");
+                });
         assertThat(problems(COPYING.advance("docs", Phase.SWITCHED), "denied", 3))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.command()).isNull());
@@ -128,23 +127,21 @@ class ReshardingOverviewTest {
         ReshardingOverview overview = overview(cluster, status);
         await().atMost(Duration.ofMinutes(1))
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () -> {
-                            var json = new HashMap<String, Object>();
-                            overview.addTo(json, cluster.image());
-                            assertions.accept(JsonMapper.shared().valueToTree(json));
-                        });
+                .untilAsserted(() -> {
+                    var json = new HashMap<String, Object>();
+                    overview.addTo(json, cluster.image());
+                    assertions.accept(JsonMapper.shared().valueToTree(json));
+                });
     }
 
     private ReshardingOverview overview(ReshardImages cluster, @Nullable Status status) {
         var counts =
-                new RowCounts(
-                        _ -> {
-                            inventories.incrementAndGet();
-                            return cluster.image().collections().values().stream()
-                                    .map(ReshardingOverviewTest::withMillionsOfRows)
-                                    .toList();
-                        });
+                new RowCounts(_ -> {
+                    inventories.incrementAndGet();
+                    return cluster.image().collections().values().stream()
+                            .map(ReshardingOverviewTest::withMillionsOfRows)
+                            .toList();
+                });
         return new ReshardingOverview(_ -> Optional.ofNullable(status), counts);
     }
 

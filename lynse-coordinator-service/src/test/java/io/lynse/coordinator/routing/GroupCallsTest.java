@@ -49,18 +49,16 @@ class GroupCallsTest {
         try (var shards = ShardClients.overChannels(FakeShard::channel);
                 var calls = calls(shards)) {
             Thread.currentThread().interrupt();
-            assertThatThrownBy(
-                            () ->
-                                    calls.write(
-                                            SG0,
-                                            TIMEOUT,
-                                            Deadline.after(LONG),
-                                            (node, fence, deadline) -> {
-                                                attempts.incrementAndGet();
-                                                throw new LynseException(
-                                                        new LynseError.Unavailable(
-                                                                "unavailable", TIMEOUT));
-                                            }))
+            assertThatThrownBy(() ->
+                            calls.write(
+                                    SG0,
+                                    TIMEOUT,
+                                    Deadline.after(LONG),
+                                    (node, fence, deadline) -> {
+                                        attempts.incrementAndGet();
+                                        throw new LynseException(
+                                                new LynseError.Unavailable("unavailable", TIMEOUT));
+                                    }))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             failure ->
@@ -122,19 +120,17 @@ class GroupCallsTest {
         var error = new LynseError.Unavailable("unavailable", TIMEOUT);
         try (var shards = ShardClients.overChannels(FakeShard::channel);
                 var calls = calls(shards)) {
-            assertThatThrownBy(
-                            () ->
-                                    calls.write(
-                                            SG0,
-                                            TIMEOUT,
-                                            Deadline.after(TIMEOUT.dividedBy(4)),
-                                            (node, fence, deadline) -> {
-                                                throw new LynseException(
-                                                        deadline.passed()
-                                                                ? new LynseError.OutcomeUnknown(
-                                                                        "timed out")
-                                                                : error);
-                                            }))
+            assertThatThrownBy(() ->
+                            calls.write(
+                                    SG0,
+                                    TIMEOUT,
+                                    Deadline.after(TIMEOUT.dividedBy(4)),
+                                    (node, fence, deadline) -> {
+                                        throw new LynseException(
+                                                deadline.passed()
+                                                        ? new LynseError.OutcomeUnknown("timed out")
+                                                        : error);
+                                    }))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             failure ->
@@ -148,16 +144,15 @@ class GroupCallsTest {
     void expiredWriteIsNotSent() {
         try (var shards = ShardClients.overChannels(FakeShard::channel);
                 var calls = calls(shards)) {
-            assertThatThrownBy(
-                            () ->
-                                    calls.write(
-                                            SG0,
-                                            TIMEOUT,
-                                            Deadline.after(Duration.ZERO),
-                                            (_, _, _) -> {
-                                                throw new LynseException(
-                                                        new LynseError.OutcomeUnknown("timed out"));
-                                            }))
+            assertThatThrownBy(() ->
+                            calls.write(
+                                    SG0,
+                                    TIMEOUT,
+                                    Deadline.after(Duration.ZERO),
+                                    (_, _, _) -> {
+                                        throw new LynseException(
+                                                new LynseError.OutcomeUnknown("timed out"));
+                                    }))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             failure ->
@@ -196,22 +191,21 @@ class GroupCallsTest {
             hanging.injectFault(FakeShard.Fault.HANGS);
             var targets = new CopyOnWriteArrayList<String>();
             var write =
-                    CompletableFuture.supplyAsync(
-                            () ->
-                                    calls.write(
-                                            SG0,
-                                            LONG,
-                                            Deadline.after(LONG),
-                                            (node, fence, deadline) -> {
-                                                targets.add(
-                                                        node.address().uri()
-                                                                + " in epoch "
-                                                                + fence.epoch());
-                                                return node.append(
-                                                        fence,
-                                                        OutgoingEntry.createDatabase("db"),
-                                                        deadline);
-                                            }));
+                    CompletableFuture.supplyAsync(() ->
+                            calls.write(
+                                    SG0,
+                                    LONG,
+                                    Deadline.after(LONG),
+                                    (node, fence, deadline) -> {
+                                        targets.add(
+                                                node.address().uri()
+                                                        + " in epoch "
+                                                        + fence.epoch());
+                                        return node.append(
+                                                fence,
+                                                OutgoingEntry.createDatabase("db"),
+                                                deadline);
+                                    }));
             await().atMost(LONG).until(() -> !targets.isEmpty());
             authority.propose(
                     new Command.Promote(SG0, replica, new Epoch(1), new Epoch(1)),

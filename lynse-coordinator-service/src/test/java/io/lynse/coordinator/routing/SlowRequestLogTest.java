@@ -41,10 +41,9 @@ class SlowRequestLogTest {
         simulateSlowRequest(SG0, 3_000);
         assertThat(appender.list)
                 .singleElement()
-                .satisfies(
-                        event ->
-                                assertThat(event.getKeyValuePairs().toString())
-                                        .contains("sg0", "3000", "connection refused=2"));
+                .satisfies(event ->
+                        assertThat(event.getKeyValuePairs().toString())
+                                .contains("sg0", "3000", "connection refused=2"));
     }
 
     @Test

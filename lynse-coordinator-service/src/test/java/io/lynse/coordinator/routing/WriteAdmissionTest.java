@@ -106,10 +106,8 @@ class WriteAdmissionTest {
     void closedConnectionsCountBeforeAnyProbeFails() {
         hosts.subList(1, 3).forEach(Server::shutdownNow);
         await().atMost(LONG)
-                .until(
-                        () ->
-                                !shards.at(B.uri()).isConnected()
-                                        && !shards.at(C.uri()).isConnected());
+                .until(() ->
+                        !shards.at(B.uri()).isConnected() && !shards.at(C.uri()).isConnected());
 
         assertThat(failure(SHORT, this::succeed)).isInstanceOf(LynseError.Unavailable.class);
         assertThat(attempts).hasValue(0);

@@ -31,13 +31,12 @@ class CoordinatorScoringTest {
     /** Several pages of rows whose vector is their id. The last row has no vector. */
     private static final List<WholeRow> ROWS =
             IntStream.rangeClosed(0, 600)
-                    .mapToObj(
-                            id ->
-                                    new WholeRow(
-                                            RowId.of(id),
-                                            Fields.of(Map.of("n", id)),
-                                            id == 600 ? null : new float[] {id},
-                                            EncodedAttachments.NONE))
+                    .mapToObj(id ->
+                            new WholeRow(
+                                    RowId.of(id),
+                                    Fields.of(Map.of("n", id)),
+                                    id == 600 ? null : new float[] {id},
+                                    EncodedAttachments.NONE))
                     .toList();
 
     private static final Scorer LARGEST = nearest(new QueryVector.Dense(new float[] {1}));

@@ -64,13 +64,12 @@ class GroupResponsesTest {
     @ParameterizedTest(name = "{0}")
     @FieldSource("FAILING")
     void fails(String when, Result<String> first, LynseError second, boolean allowsPartial) {
-        assertThatThrownBy(
-                        () ->
-                                GroupResponses.of(
-                                        GROUPS,
-                                        List.of(first, new Result.Failed<>(second)),
-                                        allowsPartial,
-                                        QueryControl.NONE))
+        assertThatThrownBy(() ->
+                        GroupResponses.of(
+                                GROUPS,
+                                List.of(first, new Result.Failed<>(second)),
+                                allowsPartial,
+                                QueryControl.NONE))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed -> assertThat(failed.error()).isEqualTo(second));

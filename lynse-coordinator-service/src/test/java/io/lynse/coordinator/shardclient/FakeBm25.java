@@ -28,14 +28,12 @@ final class FakeBm25 {
         var document = new ArrayList<String>();
         if (fields == null) return document;
         fields.toMap()
-                .forEach(
-                        (name, value) -> {
-                            if (value instanceof String text
-                                    && (query.fields().isEmpty()
-                                            || query.fields().contains(name))) {
-                                document.addAll(tokens(text));
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (value instanceof String text
+                            && (query.fields().isEmpty() || query.fields().contains(name))) {
+                        document.addAll(tokens(text));
+                    }
+                });
         return document;
     }
 

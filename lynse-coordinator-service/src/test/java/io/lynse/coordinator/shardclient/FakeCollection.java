@@ -256,11 +256,10 @@ final class FakeCollection {
                         request.withFields()),
                 request.withAttachments()
                         ? page.stream()
-                                .map(
-                                        id ->
-                                                new RowAttachments(
-                                                        sparse.getOrDefault(id, SparseVector.EMPTY),
-                                                        named.getOrDefault(id, Map.of())))
+                                .map(id ->
+                                        new RowAttachments(
+                                                sparse.getOrDefault(id, SparseVector.EMPTY),
+                                                named.getOrDefault(id, Map.of())))
                                 .toList()
                         : List.of(),
                 rest.size() > page.size());
@@ -269,13 +268,12 @@ final class FakeCollection {
     /** Returns the ids of a set of rows, in insertion order. */
     List<RowId> select(RowScope scope) {
         return rows.keySet().stream()
-                .filter(
-                        id ->
-                                switch (scope.tombstones()) {
-                                    case INCLUDE -> true;
-                                    case EXCLUDE -> !row(id).deleted();
-                                    case ONLY -> row(id).deleted();
-                                })
+                .filter(id ->
+                        switch (scope.tombstones()) {
+                            case INCLUDE -> true;
+                            case EXCLUDE -> !row(id).deleted();
+                            case ONLY -> row(id).deleted();
+                        })
                 .filter(id -> scope.where() == null || hasField(id, scope.where()))
                 .sorted(Comparator.comparing(this::cursor))
                 .toList();
@@ -284,14 +282,11 @@ final class FakeCollection {
     /** Returns the value of a top-level field in each live row that has it. */
     Map<RowId, Object> values(String key) {
         var values = new HashMap<RowId, Object>();
-        rows.forEach(
-                (id, row) -> {
-                    Object value =
-                            row.deleted() || row.fields() == null
-                                    ? null
-                                    : row.fields().toMap().get(key);
-                    if (value != null) values.put(id, value);
-                });
+        rows.forEach((id, row) -> {
+            Object value =
+                    row.deleted() || row.fields() == null ? null : row.fields().toMap().get(key);
+            if (value != null) values.put(id, value);
+        });
         return values;
     }
 
@@ -383,11 +378,10 @@ final class FakeCollection {
                         .orElse(-1);
         var names =
                 rows.values().stream()
-                        .flatMap(
-                                row ->
-                                        row.fields() == null
-                                                ? List.<String>of().stream()
-                                                : row.fields().toMap().keySet().stream());
+                        .flatMap(row ->
+                                row.fields() == null
+                                        ? List.<String>of().stream()
+                                        : row.fields().toMap().keySet().stream());
         return new CollectionStats(
                 info,
                 rows.size(),

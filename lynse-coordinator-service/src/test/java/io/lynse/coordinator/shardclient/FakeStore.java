@@ -168,11 +168,10 @@ final class FakeStore {
                 }
                 collections
                         .values()
-                        .removeIf(
-                                collection ->
-                                        collection.info.name().database().equals(database)
-                                                && collection.info.id().value()
-                                                        < drop.getCollectionsBelow());
+                        .removeIf(collection ->
+                                collection.info.name().database().equals(database)
+                                        && collection.info.id().value()
+                                                < drop.getCollectionsBelow());
             }
             case CREATE_COLLECTION -> create(CreateCollection.parseFrom(body));
             case DEFINE_COLLECTION -> {

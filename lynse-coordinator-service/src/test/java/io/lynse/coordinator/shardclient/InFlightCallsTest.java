@@ -19,21 +19,19 @@ class InFlightCallsTest {
 
     @Test
     void slowCallIsReportedOnce() {
-        duringCall(
-                () -> {
-                    assertThat(calls.takeStalledNodes(Duration.ZERO)).containsExactly(NODE);
-                    assertThat(calls.takeStalledNodes(Duration.ZERO)).isEmpty();
-                });
+        duringCall(() -> {
+            assertThat(calls.takeStalledNodes(Duration.ZERO)).containsExactly(NODE);
+            assertThat(calls.takeStalledNodes(Duration.ZERO)).isEmpty();
+        });
     }
 
     @Test
     void nodeIsNotReportedWhileItCompletesOtherCalls() {
-        duringCall(
-                () -> {
-                    duringCall(() -> {});
-                    assertThat(calls.takeStalledNodes(Duration.ZERO)).isEmpty();
-                    assertThat(calls.takeStalledNodes(Duration.ZERO)).containsExactly(NODE);
-                });
+        duringCall(() -> {
+            duringCall(() -> {});
+            assertThat(calls.takeStalledNodes(Duration.ZERO)).isEmpty();
+            assertThat(calls.takeStalledNodes(Duration.ZERO)).containsExactly(NODE);
+        });
     }
 
     private void duringCall(Runnable work) {

@@ -25,21 +25,15 @@ class ShardClientsTest {
             // Retry, because such a short-lived connection may close before the listener has seen
             // it open.
             await().atMost(TIMEOUT)
-                    .until(
-                            () -> {
-                                try (var _ = new FakeShard(NODE, "node-a")) {
-                                    await().atMost(TIMEOUT)
-                                            .until(
-                                                    () ->
-                                                            clients.at(NODE)
-                                                                            .probe(
-                                                                                    Deadline.after(
-                                                                                            TIMEOUT))
-                                                                    instanceof
-                                                                    ProbeOutcome.Responded);
-                                }
-                                return lost.size() >= 2;
-                            });
+                    .until(() -> {
+                        try (var _ = new FakeShard(NODE, "node-a")) {
+                            await().atMost(TIMEOUT)
+                                    .until(() ->
+                                            clients.at(NODE).probe(Deadline.after(TIMEOUT))
+                                                    instanceof ProbeOutcome.Responded);
+                        }
+                        return lost.size() >= 2;
+                    });
             assertThat(lost).containsOnly(NODE);
         }
     }

@@ -24,23 +24,20 @@ class SingleDownloadTest {
 
     @Test
     void aRetryDownloadsAfterABrokenDownload() {
-        assertThatThrownBy(
-                        () ->
-                                download.run(
-                                        reserve -> {
-                                            reserve.accept(10);
-                                            throw new IllegalStateException("connection reset");
-                                        }))
+        assertThatThrownBy(() ->
+                        download.run(reserve -> {
+                            reserve.accept(10);
+                            throw new IllegalStateException("connection reset");
+                        }))
                 .isInstanceOf(IllegalStateException.class);
         assertThat(receive(20)).isEqualTo(20);
         assertThat(reserved).containsExactly(10L, 20L);
     }
 
     private long receive(long bytes) {
-        return download.run(
-                reserve -> {
-                    reserve.accept(bytes);
-                    return bytes;
-                });
+        return download.run(reserve -> {
+            reserve.accept(bytes);
+            return bytes;
+        });
     }
 }

@@ -111,17 +111,16 @@ class IdBlocksTest {
         var release = new CountDownLatch(1);
         Thread first =
                 Thread.ofVirtual()
-                        .start(
-                                () ->
-                                        blocks.take(
-                                                DOCS,
-                                                1,
-                                                () -> {
-                                                    started.countDown();
-                                                    await(release);
-                                                    return 0;
-                                                },
-                                                DEADLINE));
+                        .start(() ->
+                                blocks.take(
+                                        DOCS,
+                                        1,
+                                        () -> {
+                                            started.countDown();
+                                            await(release);
+                                            return 0;
+                                        },
+                                        DEADLINE));
         started.await();
         assertThatThrownBy(
                         () -> blocks.take(DOCS, 1, () -> 0, Deadline.after(Duration.ofMillis(20))))

@@ -38,16 +38,10 @@ class QueuedIdRequestsTest {
                 Deadline.after(LONG));
         var blocks = new IdBlocks(authority);
         var queued =
-                new FutureTask<>(
-                        () ->
-                                catchThrowableOfType(
-                                        LynseException.class,
-                                        () ->
-                                                blocks.take(
-                                                        collection,
-                                                        1,
-                                                        () -> 0,
-                                                        Deadline.after(LONG))));
+                new FutureTask<>(() ->
+                        catchThrowableOfType(
+                                LynseException.class,
+                                () -> blocks.take(collection, 1, () -> 0, Deadline.after(LONG))));
         var thread = new Thread(queued);
         IdBlocks.FirstFreeIdLookup failing =
                 () -> {

@@ -185,13 +185,11 @@ class ClusterNode {
             HostBootstrap.Result bootstrap,
             MetadataAuthority authority,
             ClusterNodeSettings node) {
-        return StartupInterrupter.runInterruptibly(
-                () -> {
-                    HostBootstrap.register(bootstrap.self(), authority, Deadline.after(UNLIMITED));
-                    HostBootstrap.warnOfUnusedFactor(
-                            node.cluster().replicationFactor(), authority.image());
-                    return new MemberReconciler(authority, host);
-                });
+        return StartupInterrupter.runInterruptibly(() -> {
+            HostBootstrap.register(bootstrap.self(), authority, Deadline.after(UNLIMITED));
+            HostBootstrap.warnOfUnusedFactor(node.cluster().replicationFactor(), authority.image());
+            return new MemberReconciler(authority, host);
+        });
     }
 
     /** Depends on the members, so that it closes after the HTTP server and can still probe them. */

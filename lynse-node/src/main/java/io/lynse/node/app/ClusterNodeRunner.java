@@ -30,10 +30,8 @@ final class ClusterNodeRunner {
     /** Returns when the node has started. */
     void start() {
         SpringApplication application = applications.get();
-        application.addInitializers(
-                context ->
-                        context.getBeanFactory()
-                                .registerSingleton("clusterNodeSettings", settings));
+        application.addInitializers(context ->
+                context.getBeanFactory().registerSingleton("clusterNodeSettings", settings));
         ConfigurableApplicationContext context;
         try {
             context = application.run();
@@ -46,10 +44,9 @@ final class ClusterNodeRunner {
         Thread.ofPlatform()
                 .daemon(false)
                 .name("lynse-node-restart")
-                .start(
-                        () -> {
-                            if (monitor.awaitLeave()) restart(context, monitor);
-                        });
+                .start(() -> {
+                    if (monitor.awaitLeave()) restart(context, monitor);
+                });
     }
 
     private void restart(ConfigurableApplicationContext context, SecondClusterMonitor monitor) {

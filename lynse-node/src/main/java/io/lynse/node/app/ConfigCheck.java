@@ -98,15 +98,14 @@ final class ConfigCheck {
         }
         var flags = new ArrayList<String>();
         serve.printableValues()
-                .forEach(
-                        (setting, value) -> {
-                            String flag = setting.flags().getFirst();
-                            if (LISTEN_FLAGS.contains(flag)
-                                    || ServerMain.ServerFlags.HIDDEN.contains(flag)) return;
-                            String key = flag.equals("--data-dir") ? "data_dir" : setting.yamlKey();
-                            if (key != null) lines.add(key + ": " + text(value));
-                            else flags.add(flag + ": " + text(value));
-                        });
+                .forEach((setting, value) -> {
+                    String flag = setting.flags().getFirst();
+                    if (LISTEN_FLAGS.contains(flag) || ServerMain.ServerFlags.HIDDEN.contains(flag))
+                        return;
+                    String key = flag.equals("--data-dir") ? "data_dir" : setting.yamlKey();
+                    if (key != null) lines.add(key + ": " + text(value));
+                    else flags.add(flag + ": " + text(value));
+                });
         lines.addAll(flags);
         return lines;
     }

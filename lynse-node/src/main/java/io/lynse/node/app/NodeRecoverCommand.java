@@ -118,14 +118,13 @@ final class NodeRecoverCommand implements Callable<Integer> {
         Path file = serve.process().dataDir().resolve(ClusterNodeSettings.STATE_FILE);
         return StateFile.peek(file)
                 .filter(image -> image.topology() != null)
-                .orElseThrow(
-                        () ->
-                                new SettingsException(
-                                        file
-                                                + " is not the metadata cache of an equal node. Run"
-                                                + " the command on a surviving node, with its"
-                                                + " --config or --data-dir. For shard nodes and"
-                                                + " coordinators, use --from-cache"));
+                .orElseThrow(() ->
+                        new SettingsException(
+                                file
+                                        + " is not the metadata cache of an equal node. Run"
+                                        + " the command on a surviving node, with its"
+                                        + " --config or --data-dir. For shard nodes and"
+                                        + " coordinators, use --from-cache"));
     }
 
     private int recover(String clusterId, SurvivorRecovery recovery, SavedImage saved)

@@ -54,15 +54,11 @@ class SettingReadersTest {
         assertThat(
                         AllSettings.DEFINITIONS.stream()
                                 .filter(setting -> setting.hasEffectIn(layout))
-                                .filter(
-                                        setting ->
-                                                setting.flags().stream()
-                                                        .noneMatch(READ_EARLY::contains))
+                                .filter(setting ->
+                                        setting.flags().stream().noneMatch(READ_EARLY::contains))
                                 .map(SettingReadersTest::component)
-                                .filter(
-                                        name ->
-                                                !read.contains(name)
-                                                        && !read.contains(name + INDIRECT)))
+                                .filter(name ->
+                                        !read.contains(name) && !read.contains(name + INDIRECT)))
                 .as("read these settings, or add %s to their ignoredIn", layout)
                 .isEmpty();
     }
@@ -73,10 +69,9 @@ class SettingReadersTest {
         Set<String> read = componentsReadIn(layout);
         assertThat(
                         AllSettings.DEFINITIONS.stream()
-                                .filter(
-                                        setting ->
-                                                !setting.flags().isEmpty()
-                                                        && !setting.appliesTo(layout.service))
+                                .filter(setting ->
+                                        !setting.flags().isEmpty()
+                                                && !setting.appliesTo(layout.service))
                                 .map(SettingReadersTest::component)
                                 .filter(read::contains))
                 .as("add %s to the services of these settings", layout.service)

@@ -54,30 +54,27 @@ final class FatalErrorShutdown {
         Thread.ofPlatform()
                 .daemon()
                 .name("lynse-failed-member")
-                .start(
-                        () -> {
-                            var monitor = new FatalErrorShutdown();
-                            while (!monitor.shouldExit(
-                                    member.failure(),
-                                    Duration.ofNanos(System.nanoTime() - startNanos))) {
-                                sleep(Duration.ofSeconds(1));
-                            }
-                            log.atError()
-                                    .addKeyValue("reason", member.failure())
-                                    .addKeyValue("exit_code", EXIT_CODE)
-                                    .log(
-                                            "exiting after a fatal replication error so that the"
-                                                    + " node can be restarted");
-                            Thread.ofPlatform()
-                                    .daemon()
-                                    .name("lynse-halt")
-                                    .start(
-                                            () -> {
-                                                sleep(shutdownTimeout);
-                                                Runtime.getRuntime().halt(EXIT_CODE);
-                                            });
-                            System.exit(EXIT_CODE);
-                        });
+                .start(() -> {
+                    var monitor = new FatalErrorShutdown();
+                    while (!monitor.shouldExit(
+                            member.failure(), Duration.ofNanos(System.nanoTime() - startNanos))) {
+                        sleep(Duration.ofSeconds(1));
+                    }
+                    log.atError()
+                            .addKeyValue("reason", member.failure())
+                            .addKeyValue("exit_code", EXIT_CODE)
+                            .log(
+                                    "exiting after a fatal replication error so that the"
+                                            + " node can be restarted");
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("lynse-halt")
+                            .start(() -> {
+                                sleep(shutdownTimeout);
+                                Runtime.getRuntime().halt(EXIT_CODE);
+                            });
+                    System.exit(EXIT_CODE);
+                });
     }
 
     /**

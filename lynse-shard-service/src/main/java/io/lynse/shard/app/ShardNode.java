@@ -178,14 +178,11 @@ public class ShardNode {
     private static void adoptCopy(Path directory) {
         try {
             DataDirectory.adoptCopy(directory, METADATA)
-                    .ifPresent(
-                            original ->
-                                    log.atWarn()
-                                            .addKeyValue("directory", directory)
-                                            .addKeyValue("original", original)
-                                            .log(
-                                                    "assigned a new node id to a copied data"
-                                                            + " directory"));
+                    .ifPresent(original ->
+                            log.atWarn()
+                                    .addKeyValue("directory", directory)
+                                    .addKeyValue("original", original)
+                                    .log("assigned a new node id to a copied data" + " directory"));
         } catch (DataDirectoryException unusable) {
             throw new ShardStartupException(String.valueOf(unusable.getMessage()), unusable);
         }

@@ -53,38 +53,31 @@ class ShardNodeHealth {
             CapacityMonitor capacities,
             StandaloneRestore restore) {
         Engine engine = member.engine();
-        return new HealthController(
-                () -> {
-                    var assignment = member.membership().state().persistent().assignment();
-                    HealthReport report =
-                            new LocalDiagnosis(
-                                            assignment == null
-                                                    ? null
-                                                    : assignment.view().group().value(),
-                                            engine.quarantine(),
-                                            fatalFailure(engine, member.driver(), owner),
-                                            engine.health().diskLevel(),
-                                            FsyncMonitor.ofThisProcess().check(),
-                                            unavailableCollections(engine.health()),
-                                            !engine.health().corruptCollections().isEmpty(),
-                                            member.uploader().report().orElse(null),
-                                            restore.progress().orElse(null))
-                                    .report();
-                    report = TaskProblems.addTo(report, logSettings.taskFailures());
-                    report =
-                            CredentialProblems.addTo(
-                                    report, logSettings.credentials(), Instant.now());
-                    report = capacities.addProblems(report);
-                    report =
-                            MemoryProblems.addTo(
-                                    report,
-                                    "this node",
-                                    MemoryPool.ofThisProcess().limits().warnings());
-                    if (FileDescriptors.areExhausted())
-                        report = StorageProblems.addTooManyOpenFiles(report);
-                    return listeners.addProblems(
-                            alerts.addProblems(logSettings.status().addProblems(report)));
-                });
+        return new HealthController(() -> {
+            var assignment = member.membership().state().persistent().assignment();
+            HealthReport report =
+                    new LocalDiagnosis(
+                                    assignment == null ? null : assignment.view().group().value(),
+                                    engine.quarantine(),
+                                    fatalFailure(engine, member.driver(), owner),
+                                    engine.health().diskLevel(),
+                                    FsyncMonitor.ofThisProcess().check(),
+                                    unavailableCollections(engine.health()),
+                                    !engine.health().corruptCollections().isEmpty(),
+                                    member.uploader().report().orElse(null),
+                                    restore.progress().orElse(null))
+                            .report();
+            report = TaskProblems.addTo(report, logSettings.taskFailures());
+            report = CredentialProblems.addTo(report, logSettings.credentials(), Instant.now());
+            report = capacities.addProblems(report);
+            report =
+                    MemoryProblems.addTo(
+                            report, "this node", MemoryPool.ofThisProcess().limits().warnings());
+            if (FileDescriptors.areExhausted())
+                report = StorageProblems.addTooManyOpenFiles(report);
+            return listeners.addProblems(
+                    alerts.addProblems(logSettings.status().addProblems(report)));
+        });
     }
 
     private static @Nullable String fatalFailure(

@@ -212,12 +212,11 @@ public final class CopyImport {
     private static List<String> leftOut(ClusterImage image, List<CollectionStats> collections) {
         return collections.stream()
                 .filter(each -> each.info().id().value() >= image.nextCollectionId())
-                .map(
-                        each ->
-                                "warning: the collection "
-                                        + each.info().name()
-                                        + " was created after the last /checkpoint, and is not part"
-                                        + " of the backup; a restore needs --accept-data-loss")
+                .map(each ->
+                        "warning: the collection "
+                                + each.info().name()
+                                + " was created after the last /checkpoint, and is not part"
+                                + " of the backup; a restore needs --accept-data-loss")
                 .distinct()
                 .toList();
     }

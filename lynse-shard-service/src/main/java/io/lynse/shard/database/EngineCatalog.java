@@ -199,10 +199,9 @@ final class EngineCatalog implements CatalogOperations {
     private static CollectionInfo describe(Catalog catalog, CollectionName name) {
         requireDatabase(catalog, name.database());
         return catalog.find(name)
-                .orElseThrow(
-                        () ->
-                                new LynseException(
-                                        new LynseError.NotFound("collection", name.collection())));
+                .orElseThrow(() ->
+                        new LynseException(
+                                new LynseError.NotFound("collection", name.collection())));
     }
 
     @Override

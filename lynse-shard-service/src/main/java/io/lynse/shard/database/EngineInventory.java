@@ -58,12 +58,11 @@ public final class EngineInventory
         }
         for (String database : catalog.databases()) {
             catalog.aliases(database)
-                    .forEach(
-                            (alias, collection) ->
-                                    sizes.merge(
-                                            new CollectionName(database, collection),
-                                            DefinitionSizes.ofName(alias),
-                                            Long::sum));
+                    .forEach((alias, collection) ->
+                            sizes.merge(
+                                    new CollectionName(database, collection),
+                                    DefinitionSizes.ofName(alias),
+                                    Long::sum));
         }
         return sizes;
     }
@@ -105,10 +104,9 @@ public final class EngineInventory
     public List<CollectionInfo> withDeletedRows(
             List<CollectionInfo> collections, Deadline deadline) {
         return collections.stream()
-                .filter(
-                        info ->
-                                ifAvailable(() -> engine.stats(info.id(), false).tombstones() > 0)
-                                        .orElse(false))
+                .filter(info ->
+                        ifAvailable(() -> engine.stats(info.id(), false).tombstones() > 0)
+                                .orElse(false))
                 .toList();
     }
 

@@ -70,20 +70,15 @@ final class EngineMaintenance implements MaintenanceOperations {
         store(collection, setting, deadline);
         IndexState state =
                 IndexBuildWaiter.await(engine.indexes().built(collection), deadline)
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                new LynseError.OutcomeUnknown(
-                                                        "the index "
-                                                                + (mode == null
-                                                                        ? ""
-                                                                        : mode.text() + " ")
-                                                                + "is not built yet ("
-                                                                + engine.indexes()
-                                                                        .state(collection)
-                                                                        .text()
-                                                                + "); the build continues in the"
-                                                                + " background")));
+                        .orElseThrow(() ->
+                                new LynseException(
+                                        new LynseError.OutcomeUnknown(
+                                                "the index "
+                                                        + (mode == null ? "" : mode.text() + " ")
+                                                        + "is not built yet ("
+                                                        + engine.indexes().state(collection).text()
+                                                        + "); the build continues in the"
+                                                        + " background")));
         IndexState.Problem problem = state.problem();
         if (state.phase() == IndexState.Phase.FAILED && problem != null) {
             throw new LynseException(

@@ -137,10 +137,9 @@ public final class HostDirectory implements AutoCloseable {
     private static Optional<HostIdentity> readIdentity(DataDirectory directory) {
         Path file = directory.resolve(IDENTITY);
         return AtomicFile.read(file)
-                .map(
-                        content ->
-                                HostIdentity.decode(content)
-                                        .orElseThrow(() -> unusableIdentity(file, "corrupt")));
+                .map(content ->
+                        HostIdentity.decode(content)
+                                .orElseThrow(() -> unusableIdentity(file, "corrupt")));
     }
 
     private static HostException unusableIdentity(Path file, String state) {

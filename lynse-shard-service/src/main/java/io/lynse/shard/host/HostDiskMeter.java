@@ -58,11 +58,10 @@ final class HostDiskMeter {
     /** Returns the state of the disk, or null if the file system cannot be queried. */
     @Nullable HostDisk measure(List<Path> members) {
         var memberBytes = new HashMap<String, Long>();
-        sizes.forEach(
-                (member, bytes) ->
-                        memberBytes.put(
-                                String.valueOf(member.getFileName()),
-                                bytes + budget.reservedBytes(member)));
+        sizes.forEach((member, bytes) ->
+                memberBytes.put(
+                        String.valueOf(member.getFileName()),
+                        bytes + budget.reservedBytes(member)));
         try {
             long freeBytes = disk.freeBytes();
             maybeStartRefresh(members, freeBytes);

@@ -125,13 +125,12 @@ final class HostedMembers implements AutoCloseable {
     }
 
     IndexMetrics indexMetrics() {
-        return new IndexMetrics(
-                () ->
-                        running().stream()
-                                .collect(
-                                        Collectors.toMap(
-                                                member -> HostMetrics.labels(member.name()),
-                                                OpenMember::engine)));
+        return new IndexMetrics(() ->
+                running().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        member -> HostMetrics.labels(member.name()),
+                                        OpenMember::engine)));
     }
 
     synchronized void bindTo(MeterRegistry registry) {

@@ -25,11 +25,10 @@ public record MemberChanges(List<String> create, List<String> delete) {
         List<String> listed = uris.stream().map(MemberChanges::memberName).toList();
         List<String> create =
                 uris.stream()
-                        .filter(
-                                uri ->
-                                        topology.hostOf(uri)
-                                                .filter(owner -> owner.name().equals(host))
-                                                .isPresent())
+                        .filter(uri ->
+                                topology.hostOf(uri)
+                                        .filter(owner -> owner.name().equals(host))
+                                        .isPresent())
                         .map(MemberChanges::memberName)
                         .filter(member -> isMemberName(member) && !hosted.contains(member))
                         .sorted()
@@ -37,10 +36,9 @@ public record MemberChanges(List<String> create, List<String> delete) {
         List<String> delete =
                 hosted.stream()
                         .filter(member -> !listed.contains(member))
-                        .filter(
-                                member ->
-                                        HostedUri.serial(member).orElse(Long.MAX_VALUE)
-                                                < topology.nextSerial())
+                        .filter(member ->
+                                HostedUri.serial(member).orElse(Long.MAX_VALUE)
+                                        < topology.nextSerial())
                         .sorted()
                         .toList();
         return new MemberChanges(create, delete);

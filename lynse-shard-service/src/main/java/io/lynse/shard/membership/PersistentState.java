@@ -55,10 +55,9 @@ public record PersistentState(@Nullable Assignment assignment, Epoch seenEpoch, 
         public boolean isActive(NodeId self) {
             return isPrimary(self)
                     || view.replicas().stream()
-                            .anyMatch(
-                                    replica ->
-                                            replica.member().matches(uri, self)
-                                                    && replica.state() == ReplicaState.ACTIVE);
+                            .anyMatch(replica ->
+                                    replica.member().matches(uri, self)
+                                            && replica.state() == ReplicaState.ACTIVE);
         }
     }
 }

@@ -30,12 +30,11 @@ public final class ViewWire {
                 view.getGroupVersion(),
                 member(view.getPrimary()),
                 view.getReplicasList().stream()
-                        .map(
-                                replica ->
-                                        new Replica(
-                                                member(replica.getMember()),
-                                                ReplicaState.named(replica.getState())
-                                                        .orElse(ReplicaState.STALE)))
+                        .map(replica ->
+                                new Replica(
+                                        member(replica.getMember()),
+                                        ReplicaState.named(replica.getState())
+                                                .orElse(ReplicaState.STALE)))
                         .toList(),
                 view.getCoordinatorUri(),
                 view.getOwnersList(),

@@ -80,13 +80,12 @@ final class DecidedProposals {
     /** Returns the cached replies, oldest first. */
     List<DecidedProposal> all() {
         return replies.entrySet().stream()
-                .map(
-                        decided ->
-                                DecidedProposal.newBuilder()
-                                        .setProposerId(decided.getKey().proposer())
-                                        .setProposalId(decided.getKey().proposal())
-                                        .setReply(decided.getValue())
-                                        .build())
+                .map(decided ->
+                        DecidedProposal.newBuilder()
+                                .setProposerId(decided.getKey().proposer())
+                                .setProposalId(decided.getKey().proposal())
+                                .setReply(decided.getValue())
+                                .build())
                 .toList();
     }
 

@@ -54,10 +54,9 @@ final class FastElectionPolicy {
         if (!owners.contains(self) || self.equals(leader)) return Step.WAIT;
         List<Map.Entry<String, PeerReport>> agreeing =
                 reports.entrySet().stream()
-                        .filter(
-                                report ->
-                                        owners.contains(report.getKey())
-                                                && report.getValue().missesLeader())
+                        .filter(report ->
+                                owners.contains(report.getKey())
+                                        && report.getValue().missesLeader())
                         .toList();
         if (agreeing.size() + 1 <= owners.size() / 2) return Step.WAIT;
         for (var other : agreeing) {

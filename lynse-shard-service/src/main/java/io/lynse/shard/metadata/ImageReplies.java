@@ -27,19 +27,16 @@ final class ImageReplies {
                             Optional.ofNullable(
                                             image.groups()
                                                     .get(new ShardGroupId(request.getGroup())))
-                                    .map(
-                                            group ->
-                                                    out.setPosition(current.position())
-                                                            .setGroup(ImageWire.group(group)));
+                                    .map(group ->
+                                            out.setPosition(current.position())
+                                                    .setGroup(ImageWire.group(group)));
                     case CHANGES_SINCE ->
                             history.changesSince(request.getChangesSince())
-                                    .map(
-                                            changes ->
-                                                    out.setPosition(changes.position())
-                                                            .setEntryId(changes.entryId())
-                                                            .setChanges(
-                                                                    ChangeWire.changes(
-                                                                            changes.records())));
+                                    .map(changes ->
+                                            out.setPosition(changes.position())
+                                                    .setEntryId(changes.entryId())
+                                                    .setChanges(
+                                                            ChangeWire.changes(changes.records())));
                     case PART_NOT_SET -> Optional.empty();
                 };
         return part.map(ReadImageReply.Builder::build).orElseGet(() -> whole(current));

@@ -45,15 +45,14 @@ final class KnownLeader implements LeaderMonitor.LocalRaft {
             return owners.stream()
                     .filter(owner -> owner.getNodeId().equals(leader))
                     .findFirst()
-                    .map(
-                            owner ->
-                                    new LeaderMonitor.FollowerState(
-                                            group.getUuid(),
-                                            info.getCurrentTerm(),
-                                            owner,
-                                            owners,
-                                            new FastElectionPolicy.LogEnd(
-                                                    last.getTerm(), last.getIndex())));
+                    .map(owner ->
+                            new LeaderMonitor.FollowerState(
+                                    group.getUuid(),
+                                    info.getCurrentTerm(),
+                                    owner,
+                                    owners,
+                                    new FastElectionPolicy.LogEnd(
+                                            last.getTerm(), last.getIndex())));
         } catch (IOException
                 | RuntimeException transientFailure) { // the Raft group is starting or stopping
             return Optional.empty();

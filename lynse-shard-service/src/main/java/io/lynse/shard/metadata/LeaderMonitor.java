@@ -129,17 +129,15 @@ final class LeaderMonitor implements AutoCloseable {
     MissesLeaderReply leaderStatus(MissesLeaderRequest request) {
         var out = MissesLeaderReply.newBuilder();
         raft.followerState()
-                .filter(
-                        state ->
-                                state.group().toString().equals(request.getGroupId())
-                                        && state.term() == request.getTerm()
-                                        && state.leader().getNodeId().equals(request.getLeaderId())
-                                        && isConnectionRefused(state.leader().getAddress()))
-                .ifPresent(
-                        state ->
-                                out.setMissed(true)
-                                        .setLastTerm(state.logEnd().term())
-                                        .setLastIndex(state.logEnd().index()));
+                .filter(state ->
+                        state.group().toString().equals(request.getGroupId())
+                                && state.term() == request.getTerm()
+                                && state.leader().getNodeId().equals(request.getLeaderId())
+                                && isConnectionRefused(state.leader().getAddress()))
+                .ifPresent(state ->
+                        out.setMissed(true)
+                                .setLastTerm(state.logEnd().term())
+                                .setLastIndex(state.logEnd().index()));
         return out.build();
     }
 
@@ -174,19 +172,16 @@ final class LeaderMonitor implements AutoCloseable {
                     .missesLeader(request, completing(future));
         }
         var reports = new HashMap<String, FastElectionPolicy.PeerReport>();
-        responses.forEach(
-                (owner, future) ->
-                        awaitReply(future)
-                                .ifPresent(
-                                        response ->
-                                                reports.put(
-                                                        owner,
-                                                        new FastElectionPolicy.PeerReport(
-                                                                response.getMissed(),
-                                                                new FastElectionPolicy.LogEnd(
-                                                                        response.getLastTerm(),
-                                                                        response
-                                                                                .getLastIndex())))));
+        responses.forEach((owner, future) ->
+                awaitReply(future)
+                        .ifPresent(response ->
+                                reports.put(
+                                        owner,
+                                        new FastElectionPolicy.PeerReport(
+                                                response.getMissed(),
+                                                new FastElectionPolicy.LogEnd(
+                                                        response.getLastTerm(),
+                                                        response.getLastIndex())))));
         return reports;
     }
 

@@ -169,15 +169,14 @@ public final class MetadataOwner implements AutoCloseable {
         RaftServer raft =
                 RaftServer.newBuilder()
                         .setServerId(RaftPeerId.valueOf(node.value()))
-                        .setStateMachineRegistry(
-                                _ -> {
-                                    shortage.onLogOpening();
-                                    return new MetadataStateMachine(
-                                            history,
-                                            pendingProposals::markAppended,
-                                            shortage::onLogFailed,
-                                            settings.raftSnapshotThresholdBytes());
-                                })
+                        .setStateMachineRegistry(_ -> {
+                            shortage.onLogOpening();
+                            return new MetadataStateMachine(
+                                    history,
+                                    pendingProposals::markAppended,
+                                    shortage::onLogFailed,
+                                    settings.raftSnapshotThresholdBytes());
+                        })
                         .setProperties(properties)
                         .setParameters(link.asParameters())
                         .build();
@@ -187,11 +186,10 @@ public final class MetadataOwner implements AutoCloseable {
                         directory, raft, link, history, pendingProposals, shortage, connect);
         owner.recovery.start();
         owner.group()
-                .ifPresent(
-                        group ->
-                                log.atInfo()
-                                        .addKeyValue("group", group.getUuid())
-                                        .log("resuming as a metadata owner"));
+                .ifPresent(group ->
+                        log.atInfo()
+                                .addKeyValue("group", group.getUuid())
+                                .log("resuming as a metadata owner"));
         return owner;
     }
 
@@ -350,12 +348,8 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private RaftGroupId ownGroup() {
-        return group().orElseThrow(
-                        () ->
-                                unavailable(
-                                        "node "
-                                                + raft.getId()
-                                                + " does not store the cluster metadata"));
+        return group().orElseThrow(() ->
+                unavailable("node " + raft.getId() + " does not store the cluster metadata"));
     }
 
     /**
@@ -385,27 +379,26 @@ public final class MetadataOwner implements AutoCloseable {
                         .build();
         pendingProposals.begin(request);
         return submit(request)
-                .handle(
-                        (reply, failure) -> {
-                            boolean appended = pendingProposals.end(request);
-                            if (reply != null && reply.isSuccess()) {
-                                commitNotifier.notifyCommitted(reply.getLogIndex());
-                                return new ProposalResult.Committed(parseReply(reply));
-                            }
-                            RaftPeer leader =
-                                    reply == null || reply.getNotLeaderException() == null
-                                            ? null
-                                            : reply.getNotLeaderException().getSuggestedLeader();
-                            if (leader != null && !appended) {
-                                return new ProposalResult.NotLeader(owner(leader));
-                            }
-                            String reason =
-                                    "the metadata owners did not commit the change: "
-                                            + cause(reply, failure);
-                            throw appended
-                                    ? new LynseException(new LynseError.OutcomeUnknown(reason))
-                                    : unavailable(reason);
-                        });
+                .handle((reply, failure) -> {
+                    boolean appended = pendingProposals.end(request);
+                    if (reply != null && reply.isSuccess()) {
+                        commitNotifier.notifyCommitted(reply.getLogIndex());
+                        return new ProposalResult.Committed(parseReply(reply));
+                    }
+                    RaftPeer leader =
+                            reply == null || reply.getNotLeaderException() == null
+                                    ? null
+                                    : reply.getNotLeaderException().getSuggestedLeader();
+                    if (leader != null && !appended) {
+                        return new ProposalResult.NotLeader(owner(leader));
+                    }
+                    String reason =
+                            "the metadata owners did not commit the change: "
+                                    + cause(reply, failure);
+                    throw appended
+                            ? new LynseException(new LynseError.OutcomeUnknown(reason))
+                            : unavailable(reason);
+                });
     }
 
     private static ProposeReply parseReply(RaftClientReply reply) {
@@ -448,13 +441,12 @@ public final class MetadataOwner implements AutoCloseable {
                         .setCallId(callIds.incrementAndGet())
                         .build();
         return submit(request)
-                .handle(
-                        (reply, failure) -> {
-                            if (reply != null && reply.isSuccess()) return history.current();
-                            throw unavailable(
-                                    "the metadata owners cannot confirm the read: "
-                                            + cause(reply, failure));
-                        });
+                .handle((reply, failure) -> {
+                    if (reply != null && reply.isSuccess()) return history.current();
+                    throw unavailable(
+                            "the metadata owners cannot confirm the read: "
+                                    + cause(reply, failure));
+                });
     }
 
     private static boolean isSoleOwner(RaftServer.Division division) {

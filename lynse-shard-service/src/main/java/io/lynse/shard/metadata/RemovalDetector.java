@@ -34,21 +34,18 @@ final class RemovalDetector {
         if (removed || !checking.compareAndSet(false, true)) return;
         Thread.ofVirtual()
                 .name("metadata-dismissal")
-                .start(
-                        () -> {
-                            try {
-                                if (peers.query(local).values().stream()
-                                        .anyMatch(
-                                                remote ->
-                                                        remote.isPresent()
-                                                                && confirmsRemoval(
-                                                                        remote.get(), local))) {
-                                    removed = true;
-                                }
-                            } finally {
-                                checking.set(false);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        if (peers.query(local).values().stream()
+                                .anyMatch(remote ->
+                                        remote.isPresent()
+                                                && confirmsRemoval(remote.get(), local))) {
+                            removed = true;
+                        }
+                    } finally {
+                        checking.set(false);
+                    }
+                });
     }
 
     private static boolean confirmsRemoval(OwnerReport remote, OwnerReport local) {

@@ -27,10 +27,9 @@ final class ShortageRecovery {
     }
 
     static ShortageRecovery forDirectory(Path directory) {
-        return new ShortageRecovery(
-                () ->
-                        FileDescriptors.areExhausted()
-                                || directory.toFile().getUsableSpace() < FREE_BYTES_MIN);
+        return new ShortageRecovery(() ->
+                FileDescriptors.areExhausted()
+                        || directory.toFile().getUsableSpace() < FREE_BYTES_MIN);
     }
 
     /** Records the first failure of the Raft log, which causes all later failures. Thread-safe. */

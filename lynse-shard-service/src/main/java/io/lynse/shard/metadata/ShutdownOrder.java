@@ -46,11 +46,10 @@ final class ShutdownOrder {
      */
     static boolean mayStop(OwnerReport local, Map<Owner, Optional<OwnerReport>> reports) {
         return reports.values().stream()
-                .allMatch(
-                        entry ->
-                                entry.isPresent()
-                                        && isAvailable(entry.get())
-                                        && !stopsBefore(entry.get(), local));
+                .allMatch(entry ->
+                        entry.isPresent()
+                                && isAvailable(entry.get())
+                                && !stopsBefore(entry.get(), local));
     }
 
     private static boolean isAvailable(OwnerReport other) {
@@ -73,15 +72,12 @@ final class ShutdownOrder {
     /** Includes owners that are waiting to stop, because they stay up until this one is back. */
     static List<Owner> successors(Map<Owner, Optional<OwnerReport>> reports) {
         return reports.entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getValue()
-                                        .filter(
-                                                other ->
-                                                        isAvailable(other)
-                                                                && other.getDeparture()
-                                                                        != Departure.GOES)
-                                        .isPresent())
+                .filter(entry ->
+                        entry.getValue()
+                                .filter(other ->
+                                        isAvailable(other)
+                                                && other.getDeparture() != Departure.GOES)
+                                .isPresent())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -129,12 +125,10 @@ final class ShutdownOrder {
                                 other -> other.getKey().getAddress(),
                                 other ->
                                         other.getValue()
-                                                .map(
-                                                        report ->
-                                                                isAvailable(report)
-                                                                        ? report.getDeparture()
-                                                                                .name()
-                                                                        : "no leader known")
+                                                .map(report ->
+                                                        isAvailable(report)
+                                                                ? report.getDeparture().name()
+                                                                : "no leader known")
                                                 .orElse("unresponsive")));
     }
 }

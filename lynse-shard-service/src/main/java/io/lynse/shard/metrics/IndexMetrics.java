@@ -70,9 +70,8 @@ public final class IndexMetrics implements MultiCollector {
                         .dataPoint(
                                 point(
                                         serving.values().stream()
-                                                .mapToInt(
-                                                        engine ->
-                                                                engine.health().verifying().size())
+                                                .mapToInt(engine ->
+                                                        engine.health().verifying().size())
                                                 .sum(),
                                         Labels.EMPTY))
                         .build(),
@@ -110,20 +109,17 @@ public final class IndexMetrics implements MultiCollector {
 
     private static List<Sample> sample(Map<Labels, Engine> serving) {
         var all = new ArrayList<Sample>();
-        serving.forEach(
-                (member, engine) -> {
-                    Set<CollectionId> open = new HashSet<>(engine.health().openCollections());
-                    for (CollectionInfo info : collections(engine)) {
-                        try {
-                            IndexStats stats = engine.indexes().stats(info.id());
-                            all.add(
-                                    new Sample(
-                                            member, info.name(), open.contains(info.id()), stats));
-                        } catch (LynseException unavailable) {
-                            // The collection was just dropped or is corrupt. Export the others.
-                        }
-                    }
-                });
+        serving.forEach((member, engine) -> {
+            Set<CollectionId> open = new HashSet<>(engine.health().openCollections());
+            for (CollectionInfo info : collections(engine)) {
+                try {
+                    IndexStats stats = engine.indexes().stats(info.id());
+                    all.add(new Sample(member, info.name(), open.contains(info.id()), stats));
+                } catch (LynseException unavailable) {
+                    // The collection was just dropped or is corrupt. Export the others.
+                }
+            }
+        });
         return all;
     }
 
@@ -137,15 +133,14 @@ public final class IndexMetrics implements MultiCollector {
 
     private static GaugeSnapshot states(Map<Labels, IndexStats> all) {
         var out = MetricCatalog.gauge("lynse_index_state");
-        all.forEach(
-                (labels, stats) -> {
-                    for (IndexState.Phase phase : IndexState.Phase.values()) {
-                        out.dataPoint(
-                                point(
-                                        stats.state().phase() == phase ? 1 : 0,
-                                        labels.add("state", phase.text())));
-                    }
-                });
+        all.forEach((labels, stats) -> {
+            for (IndexState.Phase phase : IndexState.Phase.values()) {
+                out.dataPoint(
+                        point(
+                                stats.state().phase() == phase ? 1 : 0,
+                                labels.add("state", phase.text())));
+            }
+        });
         return out.build();
     }
 
@@ -161,22 +156,20 @@ public final class IndexMetrics implements MultiCollector {
 
     private static GaugeSnapshot problems(Map<Labels, IndexStats> all) {
         var out = MetricCatalog.gauge("lynse_index_problem");
-        all.forEach(
-                (labels, stats) -> {
-                    IndexState.Problem problem = stats.state().problem();
-                    if (problem != null) {
-                        out.dataPoint(point(1, labels.add("cause", problem.cause().text())));
-                    }
-                });
+        all.forEach((labels, stats) -> {
+            IndexState.Problem problem = stats.state().problem();
+            if (problem != null) {
+                out.dataPoint(point(1, labels.add("cause", problem.cause().text())));
+            }
+        });
         return out.build();
     }
 
     private static GaugeSnapshot budgetGauge(
             String name, Map<String, BudgetUsage> budgets, ToDoubleFunction<BudgetUsage> value) {
         var out = MetricCatalog.gauge(name);
-        budgets.forEach(
-                (kind, usage) ->
-                        out.dataPoint(point(value.applyAsDouble(usage), Labels.of("kind", kind))));
+        budgets.forEach((kind, usage) ->
+                out.dataPoint(point(value.applyAsDouble(usage), Labels.of("kind", kind))));
         return out.build();
     }
 
@@ -188,25 +181,23 @@ public final class IndexMetrics implements MultiCollector {
 
     private static CounterSnapshot refusals(Map<String, BudgetUsage> budgets) {
         var out = MetricCatalog.counter("lynse_index_memory_refused");
-        budgets.forEach(
-                (kind, usage) ->
-                        out.dataPoint(
-                                CounterDataPointSnapshot.builder()
-                                        .value((double) usage.refusals())
-                                        .labels(Labels.of("kind", kind))
-                                        .build()));
+        budgets.forEach((kind, usage) ->
+                out.dataPoint(
+                        CounterDataPointSnapshot.builder()
+                                .value((double) usage.refusals())
+                                .labels(Labels.of("kind", kind))
+                                .build()));
         return out.build();
     }
 
     private static GaugeSnapshot gauge(
             String name, Map<Labels, IndexStats> all, ToDoubleFunction<IndexStats> value) {
         var out = MetricCatalog.gauge(name);
-        all.forEach(
-                (labels, stats) -> {
-                    if (hasIndex(stats)) {
-                        out.dataPoint(point(value.applyAsDouble(stats), labels));
-                    }
-                });
+        all.forEach((labels, stats) -> {
+            if (hasIndex(stats)) {
+                out.dataPoint(point(value.applyAsDouble(stats), labels));
+            }
+        });
         return out.build();
     }
 
@@ -215,16 +206,15 @@ public final class IndexMetrics implements MultiCollector {
             Map<Labels, IndexStats> all,
             ToDoubleFunction<GraphBuildCounter.Counts> value) {
         var out = MetricCatalog.counter(name);
-        all.forEach(
-                (labels, stats) -> {
-                    if (hasIndex(stats)) {
-                        out.dataPoint(
-                                CounterDataPointSnapshot.builder()
-                                        .value(value.applyAsDouble(stats.builds()))
-                                        .labels(labels)
-                                        .build());
-                    }
-                });
+        all.forEach((labels, stats) -> {
+            if (hasIndex(stats)) {
+                out.dataPoint(
+                        CounterDataPointSnapshot.builder()
+                                .value(value.applyAsDouble(stats.builds()))
+                                .labels(labels)
+                                .build());
+            }
+        });
         return out.build();
     }
 

@@ -57,12 +57,11 @@ final class CurrentStorage {
                     @Override
                     public void durable(Lsn upTo) {
                         long seen = publishedTruncations;
-                        loop.executeNonBlocking(
-                                () -> {
-                                    if (current == session && seen == truncations) {
-                                        loop.dispatch(new Event.Fsynced(upTo));
-                                    }
-                                });
+                        loop.executeNonBlocking(() -> {
+                            if (current == session && seen == truncations) {
+                                loop.dispatch(new Event.Fsynced(upTo));
+                            }
+                        });
                     }
 
                     @Override
@@ -70,20 +69,17 @@ final class CurrentStorage {
                         deliverIfCurrent(current, new Event.DiskFailed(IoErrors.describe(cause)));
                     }
                 });
-        log.setAppliedListener(
-                (lsn, id, cacheable) -> {
-                    RequestKey writeId =
-                            id.equals(io.lynse.storage.entry.WriteId.NONE)
-                                    ? null
-                                    : new RequestKey(id.high(), id.low());
-                    var applied = new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable));
-                    loop.executeNonBlocking(() -> dispatchIfCurrent(current, applied));
-                });
-        log.setChecksumListener(
-                (lsn, checksum) ->
-                        deliverIfCurrent(
-                                current,
-                                new Event.ChecksumComputed(lsn, EncodedChecksum.of(checksum))));
+        log.setAppliedListener((lsn, id, cacheable) -> {
+            RequestKey writeId =
+                    id.equals(io.lynse.storage.entry.WriteId.NONE)
+                            ? null
+                            : new RequestKey(id.high(), id.low());
+            var applied = new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable));
+            loop.executeNonBlocking(() -> dispatchIfCurrent(current, applied));
+        });
+        log.setChecksumListener((lsn, checksum) ->
+                deliverIfCurrent(
+                        current, new Event.ChecksumComputed(lsn, EncodedChecksum.of(checksum))));
     }
 
     /** Appends an entry at which all members compute a checksum of their rows. */

@@ -21,12 +21,11 @@ record EncodedChecksum(ByteString bytes) implements Checksum {
     static EncodedChecksum of(StateChecksum state) {
         var out = RowSums.newBuilder();
         state.collections()
-                .forEach(
-                        (id, checksum) ->
-                                out.addCollectionsBuilder()
-                                        .setCollectionId(id.value())
-                                        .setRows(checksum.rows())
-                                        .setSum(checksum.checksum()));
+                .forEach((id, checksum) ->
+                        out.addCollectionsBuilder()
+                                .setCollectionId(id.value())
+                                .setRows(checksum.rows())
+                                .setSum(checksum.checksum()));
         return new EncodedChecksum(out.build().toByteString());
     }
 

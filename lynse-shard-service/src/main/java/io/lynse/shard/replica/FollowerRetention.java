@@ -43,12 +43,11 @@ final class FollowerRetention {
      * otherwise grow to its retention limit.
      */
     void retainOnly(List<MemberImage> members) {
-        registered.removeIf(
-                node -> {
-                    if (members.stream().anyMatch(member -> member.is(node))) return false;
-                    log.unregisterFollower(node);
-                    return true;
-                });
+        registered.removeIf(node -> {
+            if (members.stream().anyMatch(member -> member.is(node))) return false;
+            log.unregisterFollower(node);
+            return true;
+        });
     }
 
     /**

@@ -408,18 +408,16 @@ public final class MemberDriver implements AutoCloseable {
             CompletableFuture<RequestResult> result) {
         long deadlineNanos = nanos.getAsLong() + timeoutNanos;
         current.loop()
-                .executeNonBlocking(
-                        () ->
-                                current.member()
-                                        .read(
-                                                fence,
-                                                consistency,
-                                                deadlineNanos,
-                                                result::complete,
-                                                reason ->
-                                                        result.complete(
-                                                                new RequestResult.Unknown(
-                                                                        reason))));
+                .executeNonBlocking(() ->
+                        current.member()
+                                .read(
+                                        fence,
+                                        consistency,
+                                        deadlineNanos,
+                                        result::complete,
+                                        reason ->
+                                                result.complete(
+                                                        new RequestResult.Unknown(reason))));
     }
 
     /**

@@ -140,15 +140,14 @@ final class MemberLoop implements AutoCloseable {
      */
     <T> CompletableFuture<T> submit(Supplier<T> task) {
         var result = new CompletableFuture<T>();
-        execute(
-                () -> {
-                    try {
-                        result.complete(task.get());
-                    } catch (Throwable failed) {
-                        result.completeExceptionally(failed);
-                        throw failed;
-                    }
-                });
+        execute(() -> {
+            try {
+                result.complete(task.get());
+            } catch (Throwable failed) {
+                result.completeExceptionally(failed);
+                throw failed;
+            }
+        });
         return result;
     }
 

@@ -368,11 +368,8 @@ final class MessageWire {
     private static EpochHistory history(MemberMessage.Report report) {
         return new EpochHistory(
                 report.getHistoryList().stream()
-                        .map(
-                                end ->
-                                        new EpochEnd(
-                                                new Epoch(end.getEpoch()),
-                                                new Lsn(end.getLastLsn())))
+                        .map(end ->
+                                new EpochEnd(new Epoch(end.getEpoch()), new Lsn(end.getLastLsn())))
                         .toList());
     }
 

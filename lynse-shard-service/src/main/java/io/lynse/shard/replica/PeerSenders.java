@@ -45,23 +45,21 @@ final class PeerSenders implements AutoCloseable {
     /** Returns the unreachable members, as a map from address to reason. */
     Map<String, String> failureReasons() {
         var failureReasons = new TreeMap<String, String>();
-        byMember.forEach(
-                (member, sender) -> {
-                    String reason = sender.failureReason();
-                    if (!reason.isEmpty()) failureReasons.put(member.uri(), reason);
-                });
+        byMember.forEach((member, sender) -> {
+            String reason = sender.failureReason();
+            if (!reason.isEmpty()) failureReasons.put(member.uri(), reason);
+        });
         return failureReasons;
     }
 
     /** Closes the senders to all members that are not in the list. */
     void retainOnly(List<MemberImage> members) {
         byMember.entrySet()
-                .removeIf(
-                        each -> {
-                            if (members.contains(each.getKey())) return false;
-                            each.getValue().close();
-                            return true;
-                        });
+                .removeIf(each -> {
+                    if (members.contains(each.getKey())) return false;
+                    each.getValue().close();
+                    return true;
+                });
     }
 
     private PeerSender senderFor(MemberImage member) {

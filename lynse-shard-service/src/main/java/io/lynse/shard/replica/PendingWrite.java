@@ -63,11 +63,10 @@ final class PendingWrite implements Payload {
     void append(Lsn lsn, Epoch epoch) {
         CompletableFuture<ApplyResult> applied = log.append(lsn, epoch, admitted);
         appended = true;
-        applied.whenComplete(
-                (done, failed) -> {
-                    memory.release();
-                    complete(done, failed);
-                });
+        applied.whenComplete((done, failed) -> {
+            memory.release();
+            complete(done, failed);
+        });
     }
 
     /**

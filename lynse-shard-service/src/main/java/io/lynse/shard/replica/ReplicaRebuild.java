@@ -118,14 +118,13 @@ public final class ReplicaRebuild implements AutoCloseable {
         cancelRestore();
         fetching = new NeededCheckpoint(fence.epoch(), stream);
         mayHaveStagedFiles = true;
-        runAsync(
-                () -> {
-                    try {
-                        catchUp.fetch(sources.of(uri, fence), stream, whenFetched);
-                    } catch (RuntimeException failed) {
-                        onStartFailure.accept(failed);
-                    }
-                });
+        runAsync(() -> {
+            try {
+                catchUp.fetch(sources.of(uri, fence), stream, whenFetched);
+            } catch (RuntimeException failed) {
+                onStartFailure.accept(failed);
+            }
+        });
     }
 
     /**
@@ -165,14 +164,13 @@ public final class ReplicaRebuild implements AutoCloseable {
     }
 
     private void runAsync(Runnable work) {
-        executor.execute(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (RuntimeException failed) {
-                        log.atWarn().setCause(failed).log("snapshot transfer cleanup failed");
-                    }
-                });
+        executor.execute(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException failed) {
+                log.atWarn().setCause(failed).log("snapshot transfer cleanup failed");
+            }
+        });
     }
 
     /** Cancels the running transfer. */

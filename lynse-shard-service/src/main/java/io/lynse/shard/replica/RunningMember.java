@@ -585,24 +585,23 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     @Override
     public void onLogUnreadable(Lsn at, RuntimeException cause) {
         String reason = IoErrors.describe(cause);
-        loop.execute(
-                () -> {
-                    LogSession current = storage.current();
-                    if (current == null
-                            || IoErrors.isPermissionDenied(cause)
-                            || !current.log().skipCorruptEntry(at)) {
-                        onFailure(new IllegalStateException(reason));
-                        return;
-                    }
-                    // The entries are already in this node's data files. Only lagging followers
-                    // need them, and those can fetch a checkpoint.
-                    log.atWarn()
-                            .addKeyValue("lsn", at)
-                            .addKeyValue("reason", reason)
-                            .log(
-                                    "skipped corrupt log entries; followers that need them will be"
-                                            + " rebuilt from a snapshot");
-                    poll();
-                });
+        loop.execute(() -> {
+            LogSession current = storage.current();
+            if (current == null
+                    || IoErrors.isPermissionDenied(cause)
+                    || !current.log().skipCorruptEntry(at)) {
+                onFailure(new IllegalStateException(reason));
+                return;
+            }
+            // The entries are already in this node's data files. Only lagging followers
+            // need them, and those can fetch a checkpoint.
+            log.atWarn()
+                    .addKeyValue("lsn", at)
+                    .addKeyValue("reason", reason)
+                    .log(
+                            "skipped corrupt log entries; followers that need them will be"
+                                    + " rebuilt from a snapshot");
+            poll();
+        });
     }
 }

@@ -87,10 +87,8 @@ final class ChecksumComparisons {
             return false;
         }
         return streams.stream()
-                .anyMatch(
-                        stream ->
-                                stream.isRunning()
-                                        && (!last.equals(appended) || !hasResponded(stream)));
+                .anyMatch(stream ->
+                        stream.isRunning() && (!last.equals(appended) || !hasResponded(stream)));
     }
 
     private boolean hasResponded(FollowerProgress stream) {
@@ -220,26 +218,23 @@ final class ChecksumComparisons {
         boolean allVerified =
                 localChecksums.isVerified(lsn)
                         && responses.values().stream()
-                                .allMatch(
-                                        response ->
-                                                response.verified
-                                                        || response.checksum.equals(
-                                                                primaryChecksum));
+                                .allMatch(response ->
+                                        response.verified
+                                                || response.checksum.equals(primaryChecksum));
         if (!allVerified) return false;
         Checksum majority = majorityChecksum(primaryChecksum);
         if (majority == null) {
             if (allResponded) reportDivergence(out);
             return false;
         }
-        responses.forEach(
-                (member, response) -> {
-                    if (!response.checksum.equals(majority) && outvoted.add(member)) {
-                        out.add(
-                                new Effect.LogMessage(
-                                        "replica outvoted in the checksum comparison at LSN " + lsn,
-                                        member));
-                    }
-                });
+        responses.forEach((member, response) -> {
+            if (!response.checksum.equals(majority) && outvoted.add(member)) {
+                out.add(
+                        new Effect.LogMessage(
+                                "replica outvoted in the checksum comparison at LSN " + lsn,
+                                member));
+            }
+        });
         if (!primaryChecksum.equals(majority)) settled = true;
         sendRequests(streams, out);
         return !primaryChecksum.equals(majority);
@@ -268,12 +263,11 @@ final class ChecksumComparisons {
         Checksum primaryChecksum = Objects.requireNonNull(localChecksums.at(lsn));
         var others = new LinkedHashSet<MemberImage>();
         var where = new LinkedHashSet<String>();
-        responses.forEach(
-                (member, response) -> {
-                    if (response.checksum.equals(primaryChecksum) || !response.verified) return;
-                    others.add(member);
-                    where.add(primaryChecksum.differenceFrom(response.checksum));
-                });
+        responses.forEach((member, response) -> {
+            if (response.checksum.equals(primaryChecksum) || !response.verified) return;
+            others.add(member);
+            where.add(primaryChecksum.differenceFrom(response.checksum));
+        });
         settled = true;
         if (others.isEmpty() || !localChecksums.isVerified(lsn)) return;
         boolean changed = divergence == null || !divergence.members().equals(others);

@@ -88,33 +88,27 @@ final class FollowerReads {
      *     confirmation was requested
      */
     void onConfirmed(long upToRound, Lsn committed, Lsn applied, Effects out) {
-        pending.replaceAll(
-                read ->
-                        !read.confirmed && read.round <= upToRound
-                                ? read.confirmedAt(committed)
-                                : read);
+        pending.replaceAll(read ->
+                !read.confirmed && read.round <= upToRound ? read.confirmedAt(committed) : read);
         applied(applied, out);
     }
 
     void applied(Lsn applied, Effects out) {
-        pending.removeIf(
-                read -> {
-                    if (read.upTo == null || applied.compareTo(read.upTo) < 0) return false;
-                    out.reply(read.request, new RequestResult.Readable(applied));
-                    return true;
-                });
+        pending.removeIf(read -> {
+            if (read.upTo == null || applied.compareTo(read.upTo) < 0) return false;
+            out.reply(read.request, new RequestResult.Readable(applied));
+            return true;
+        });
     }
 
     void expire(long now, Effects out) {
-        pending.removeIf(
-                read -> {
-                    if (read.deadlineNanos - now > 0) return false;
-                    out.reply(
-                            read.request,
-                            new RequestResult.Unknown(
-                                    "the primary did not confirm the read in time"));
-                    return true;
-                });
+        pending.removeIf(read -> {
+            if (read.deadlineNanos - now > 0) return false;
+            out.reply(
+                    read.request,
+                    new RequestResult.Unknown("the primary did not confirm the read in time"));
+            return true;
+        });
     }
 
     /** Rejects all pending reads. A confirmation from another epoch is no longer valid. */

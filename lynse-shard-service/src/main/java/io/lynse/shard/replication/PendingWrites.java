@@ -31,29 +31,23 @@ final class PendingWrites {
     /** Replies with an unknown outcome to each write whose deadline has passed. */
     void expire(long now, Effects out) {
         byEntry.values()
-                .forEach(
-                        waiters ->
-                                waiters.removeIf(
-                                        waiter -> {
-                                            if (waiter.deadlineNanos - now > 0) return false;
-                                            out.reply(
-                                                    waiter.request,
-                                                    new RequestResult.Unknown(
-                                                            "the write was not confirmed in time"));
-                                            return true;
-                                        }));
+                .forEach(waiters ->
+                        waiters.removeIf(waiter -> {
+                            if (waiter.deadlineNanos - now > 0) return false;
+                            out.reply(
+                                    waiter.request,
+                                    new RequestResult.Unknown(
+                                            "the write was not confirmed in time"));
+                            return true;
+                        }));
         byEntry.values().removeIf(List::isEmpty);
     }
 
     void abandonAll(String reason, Effects out) {
         byEntry.values()
-                .forEach(
-                        waiters ->
-                                waiters.forEach(
-                                        waiter ->
-                                                out.reply(
-                                                        waiter.request,
-                                                        new RequestResult.Unknown(reason))));
+                .forEach(waiters ->
+                        waiters.forEach(waiter ->
+                                out.reply(waiter.request, new RequestResult.Unknown(reason))));
         byEntry.clear();
     }
 }

@@ -69,10 +69,8 @@ final class PrimaryReads {
     boolean hasWaitedFor(MemberImage member, Duration timeout, long now) {
         long confirmedRound = confirmedRounds.getOrDefault(member, 0L);
         return pending.stream()
-                .anyMatch(
-                        read ->
-                                read.round > confirmedRound
-                                        && now - read.since >= timeout.toNanos());
+                .anyMatch(read ->
+                        read.round > confirmedRound && now - read.since >= timeout.toNanos());
     }
 
     void serveReady(InSyncSet inSyncSet, MemberImage self, Lsn applied, Effects out) {
@@ -84,12 +82,11 @@ final class PrimaryReads {
             }
         }
         long confirmedByAll = minRound;
-        pending.removeIf(
-                read -> {
-                    if (read.round > confirmedByAll) return false;
-                    out.reply(read.request, new RequestResult.Readable(applied));
-                    return true;
-                });
+        pending.removeIf(read -> {
+            if (read.round > confirmedByAll) return false;
+            out.reply(read.request, new RequestResult.Readable(applied));
+            return true;
+        });
     }
 
     void retryConfirmations(
@@ -104,15 +101,13 @@ final class PrimaryReads {
     }
 
     void expire(long now, Effects out) {
-        pending.removeIf(
-                read -> {
-                    if (read.deadlineNanos - now > 0) return false;
-                    out.reply(
-                            read.request,
-                            new RequestResult.Unknown(
-                                    "the primary could not confirm the read in time"));
-                    return true;
-                });
+        pending.removeIf(read -> {
+            if (read.deadlineNanos - now > 0) return false;
+            out.reply(
+                    read.request,
+                    new RequestResult.Unknown("the primary could not confirm the read in time"));
+            return true;
+        });
     }
 
     void rejectAll(String reason, Effects out) {

@@ -128,10 +128,8 @@ final class ReplicaRepair {
             // instead of the member that is ahead.
             MemberImage memberBehind =
                     inSyncTracker.inSyncSet().members().stream()
-                            .filter(
-                                    member ->
-                                            followsThisPrimary(member)
-                                                    && !member.equals(memberAhead))
+                            .filter(member ->
+                                    followsThisPrimary(member) && !member.equals(memberAhead))
                             .findFirst()
                             .orElse(null);
             if (memberBehind == null) {

@@ -197,13 +197,12 @@ public final class ManifestInstaller implements StoredCheckpoints {
                     manifest.lsn(),
                     files.stream()
                             .map(ManifestFile::file)
-                            .map(
-                                    file ->
-                                            new CheckpointFile(
-                                                    file.path(),
-                                                    file.bytes(),
-                                                    file.checksummedBytes(),
-                                                    file.crc32()))
+                            .map(file ->
+                                    new CheckpointFile(
+                                            file.path(),
+                                            file.bytes(),
+                                            file.checksummedBytes(),
+                                            file.crc32()))
                             .toList());
         } catch (IllegalArgumentException invalid) {
             throw corrupt(manifest.key(), String.valueOf(invalid.getMessage()));

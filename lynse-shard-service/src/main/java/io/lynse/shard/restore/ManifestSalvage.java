@@ -57,10 +57,9 @@ final class ManifestSalvage {
     List<ManifestFile> files() {
         return manifest.files().stream()
                 .filter(each -> !each.file().isBlockList())
-                .filter(
-                        each ->
-                                !lostPaths.contains(each.file().path())
-                                        && !lostDirectories.contains(directory(each.file().path())))
+                .filter(each ->
+                        !lostPaths.contains(each.file().path())
+                                && !lostDirectories.contains(directory(each.file().path())))
                 .toList();
     }
 
@@ -69,20 +68,17 @@ final class ManifestSalvage {
         Set<CollectionId> emptied =
                 lostDirectories.stream()
                         .filter(each -> !each.equals(LOG))
-                        .map(
-                                each ->
-                                        new CollectionId(
-                                                Long.parseLong(
-                                                        each.substring(
-                                                                each.indexOf('/') + 1,
-                                                                each.length() - 1))))
+                        .map(each ->
+                                new CollectionId(
+                                        Long.parseLong(
+                                                each.substring(
+                                                        each.indexOf('/') + 1, each.length() - 1))))
                         .collect(Collectors.toSet());
         Set<Long> lostBlocks =
                 manifest.blocks().stream()
-                        .filter(
-                                block ->
-                                        block.segments().stream()
-                                                .anyMatch(each -> lostKeys.contains(each.key())))
+                        .filter(block ->
+                                block.segments().stream()
+                                        .anyMatch(each -> lostKeys.contains(each.key())))
                         .map(ManifestBlock::firstSequence)
                         .collect(Collectors.toSet());
         try {

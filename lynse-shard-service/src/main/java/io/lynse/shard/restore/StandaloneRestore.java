@@ -167,13 +167,12 @@ public final class StandaloneRestore implements AutoCloseable {
         }
         List<StoredCluster> blocking =
                 current.stream()
-                        .filter(
-                                each ->
-                                        !mayJoinCluster
-                                                || reader.restorePoint(
-                                                                each.cluster(),
-                                                                BucketLayout.STANDALONE_GROUP)
-                                                        .isPresent())
+                        .filter(each ->
+                                !mayJoinCluster
+                                        || reader.restorePoint(
+                                                        each.cluster(),
+                                                        BucketLayout.STANDALONE_GROUP)
+                                                .isPresent())
                         .toList();
         if (blocking.isEmpty()) return Optional.empty();
         throw new StorageOpenException(new RestoreSources(store).usedPrefixMessage(blocking));
@@ -296,18 +295,17 @@ public final class StandaloneRestore implements AutoCloseable {
     /** Returns the status of the restore, or empty if this process has not restored anything. */
     public Optional<RestoreSummary> summary() {
         return Optional.ofNullable(source)
-                .map(
-                        state ->
-                                new RestoreSummary(
-                                        state.cluster() + "/" + state.name(),
-                                        progress().orElse(""),
-                                        List.of(
-                                                new RestoreSummary.RestoredGroup(
-                                                        BucketLayout.STANDALONE_GROUP.value(),
-                                                        !running,
-                                                        state.completeUntil().orElse(null))),
-                                        missing,
-                                        List.of()));
+                .map(state ->
+                        new RestoreSummary(
+                                state.cluster() + "/" + state.name(),
+                                progress().orElse(""),
+                                List.of(
+                                        new RestoreSummary.RestoredGroup(
+                                                BucketLayout.STANDALONE_GROUP.value(),
+                                                !running,
+                                                state.completeUntil().orElse(null))),
+                                missing,
+                                List.of()));
     }
 
     /**

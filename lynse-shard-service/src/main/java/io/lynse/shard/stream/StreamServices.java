@@ -114,12 +114,10 @@ public final class StreamServices implements AutoCloseable {
         // A node that has only logs needs no vector kernels. A later quantization warms them up
         // itself.
         if (hasNoVectors) resources.afterFirstPush(engine::cancelWarmUp);
-        warmUp.startWhen(
-                () ->
-                        hasStreams
-                                || storageCounters().appendedEvents().sum() > 0
-                                || (hasNoVectors
-                                        && (startup.passed() ? cpu.isIdle() : cpu.hasSpareCpu())));
+        warmUp.startWhen(() ->
+                hasStreams
+                        || storageCounters().appendedEvents().sum() > 0
+                        || (hasNoVectors && (startup.passed() ? cpu.isIdle() : cpu.hasSpareCpu())));
     }
 
     public StreamCounters storageCounters() {

@@ -28,10 +28,8 @@ final class LeasedObject implements ObjectContent {
         files = object.files();
         contents =
                 files.stream()
-                        .map(
-                                file ->
-                                        new LeasedFile(
-                                                lease, Objects.requireNonNull(indexes.get(file))))
+                        .map(file ->
+                                new LeasedFile(lease, Objects.requireNonNull(indexes.get(file))))
                         .toList();
     }
 

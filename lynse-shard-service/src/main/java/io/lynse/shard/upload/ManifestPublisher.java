@@ -119,10 +119,8 @@ final class ManifestPublisher {
         uploadsUntilCheck = 0;
         Optional<StoredManifest> found =
                 readRestorePoint()
-                        .filter(
-                                it ->
-                                        !replacementAllowed
-                                                || it.epoch().compareTo(target.epoch()) >= 0);
+                        .filter(it ->
+                                !replacementAllowed || it.epoch().compareTo(target.epoch()) >= 0);
         found.ifPresent(manifest -> restorePoint = manifest);
         UploadPlan known = plan;
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
@@ -401,11 +399,8 @@ final class ManifestPublisher {
         if (packs) inherit(files);
         PackPolicy policy =
                 packs
-                        ? new PackPolicy(
-                                file ->
-                                        corruptSegments.contains(file)
-                                                ? FileKind.SEPARATE
-                                                : kind(file))
+                        ? new PackPolicy(file ->
+                                corruptSegments.contains(file) ? FileKind.SEPARATE : kind(file))
                         : PackPolicy.NO_PACKS;
         Predicate<PlannedObject> upload =
                 object -> {

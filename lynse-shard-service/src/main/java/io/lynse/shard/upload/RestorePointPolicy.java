@@ -41,9 +41,8 @@ final class RestorePointPolicy {
         // Epochs only increase, so a later entry also proves it for a trimmed one.
         return restorePoint.compareTo(local.applied()) <= 0
                 && local.epochs().stream()
-                        .anyMatch(
-                                end ->
-                                        end.last().compareTo(restorePoint) >= 0
-                                                && end.epoch().compareTo(uploadedIn) <= 0);
+                        .anyMatch(end ->
+                                end.last().compareTo(restorePoint) >= 0
+                                        && end.epoch().compareTo(uploadedIn) <= 0);
     }
 }

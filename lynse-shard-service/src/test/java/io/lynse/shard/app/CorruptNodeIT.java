@@ -248,10 +248,9 @@ class CorruptNodeIT {
             assertThat(collections)
                     .filteredOn(state -> state.getCollection().equals("bad"))
                     .singleElement()
-                    .satisfies(
-                            bad ->
-                                    assertThat(bad.getIndexState())
-                                            .contains("is unavailable on this node"));
+                    .satisfies(bad ->
+                            assertThat(bad.getIndexState())
+                                    .contains("is unavailable on this node"));
             assertThat(
                             callGrpc(node, stub -> stub.probe(ProbeRequest.getDefaultInstance()))
                                     .getCanLead())
@@ -271,14 +270,13 @@ class CorruptNodeIT {
                     callGrpc(node, stub -> stub.probe(ProbeRequest.getDefaultInstance()));
             assertThat(probe.getCanLead()).isFalse();
             assertThatThrownBy(() -> callGrpc(node, stub -> stub.listCollections(list(10))))
-                    .satisfies(
-                            rejected -> {
-                                assertThat(Status.fromThrowable(rejected).getCode())
-                                        .isEqualTo(Status.Code.UNAVAILABLE);
-                                assertThat(Status.fromThrowable(rejected).getDescription())
-                                        .isEqualTo(probe.getTrouble())
-                                        .contains("is corrupt");
-                            });
+                    .satisfies(rejected -> {
+                        assertThat(Status.fromThrowable(rejected).getCode())
+                                .isEqualTo(Status.Code.UNAVAILABLE);
+                        assertThat(Status.fromThrowable(rejected).getDescription())
+                                .isEqualTo(probe.getTrouble())
+                                .contains("is corrupt");
+                    });
         }
     }
 

@@ -32,16 +32,12 @@ class IdleCollectionPollingIT {
         }
         try (var node = start("100ms")) {
             // The deleted row is compacted, and the expired row is held.
-            await().untilAsserted(
-                            () ->
-                                    assertThat(node.get("/metrics").text())
-                                            .contains("lynse_rows 19.0", "lynse_tombstones 1.0"));
+            await().untilAsserted(() ->
+                    assertThat(node.get("/metrics").text())
+                            .contains("lynse_rows 19.0", "lynse_tombstones 1.0"));
             // The scrub after a start opens each collection in turn, and must close it again.
-            await().until(
-                            () ->
-                                    node.get("/metrics")
-                                            .text()
-                                            .contains("lynse_scrub_passes_total 1.0"));
+            await().until(() ->
+                    node.get("/metrics").text().contains("lynse_scrub_passes_total 1.0"));
             for (String route :
                     List.of(
                             "collections",

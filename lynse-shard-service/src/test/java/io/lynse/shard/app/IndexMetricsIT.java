@@ -44,12 +44,11 @@ class IndexMetricsIT {
             // This build takes much longer than the scrapes that observe it.
             Thread building =
                     Thread.ofVirtual()
-                            .start(
-                                    () ->
-                                            node.post(
-                                                    "/build_index",
-                                                    COLLECTION
-                                                            + ",\"index_mode\":\"DISKANN-L2\",\"params\":{\"r\":1024,\"l\":3200,\"alpha\":1000}}"));
+                            .start(() ->
+                                    node.post(
+                                            "/build_index",
+                                            COLLECTION
+                                                    + ",\"index_mode\":\"DISKANN-L2\",\"params\":{\"r\":1024,\"l\":3200,\"alpha\":1000}}"));
             String during =
                     await().atMost(Duration.ofMinutes(3))
                             .until(

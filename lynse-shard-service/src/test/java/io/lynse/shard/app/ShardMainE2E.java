@@ -182,14 +182,13 @@ class ShardMainE2E {
                         "--log-format=text");
         process.awaitReady(Api.at(port));
         await().atMost(START_TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(process.output())
-                                        .containsPattern(
-                                                "(?m)^[-0-9]+ [:.0-9]+ INFO  server started"
-                                                        + " .*port=\""
-                                                        + port
-                                                        + "\""));
+                .untilAsserted(() ->
+                        assertThat(process.output())
+                                .containsPattern(
+                                        "(?m)^[-0-9]+ [:.0-9]+ INFO  server started"
+                                                + " .*port=\""
+                                                + port
+                                                + "\""));
         assertThat(process.output()).doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
         String beforeFirstEvent = process.output().split("(?m)^[-0-9]+ [:.0-9]+ ", 2)[0];
         assertThat(beforeFirstEvent).containsPattern("Console: +http://.*:" + port + "/console/");

@@ -191,16 +191,13 @@ class ShardNodeIT {
             ReadContext defaultRead = ReadContext.defaults();
             membership.checkDirectRead(defaultRead);
             assertThat(defaultRead.unconfirmed())
-                    .hasValueSatisfying(
-                            why ->
-                                    assertThat(why)
-                                            .contains("only its local data of shard group sg0"));
-            assertThatThrownBy(
-                            () ->
-                                    membership.checkDirectRead(
-                                            new ReadContext(
-                                                    ReadContext.Consistency.STRONG,
-                                                    ReadContext.From.PRIMARY)))
+                    .hasValueSatisfying(why ->
+                            assertThat(why).contains("only its local data of shard group sg0"));
+            assertThatThrownBy(() ->
+                            membership.checkDirectRead(
+                                    new ReadContext(
+                                            ReadContext.Consistency.STRONG,
+                                            ReadContext.From.PRIMARY)))
                     .hasMessageContaining("read through its coordinator at http://door:7637");
         }
     }
@@ -255,12 +252,11 @@ class ShardNodeIT {
     void reportsHttpPortInUse() throws IOException {
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Throwable failed =
-                    catchThrowable(
-                            () ->
-                                    RunningNode.start(
-                                            directory,
-                                            Map.of("server.port", occupied.getLocalPort()),
-                                            null));
+                    catchThrowable(() ->
+                            RunningNode.start(
+                                    directory,
+                                    Map.of("server.port", occupied.getLocalPort()),
+                                    null));
             assertThat(ShardStartupException.explain(failed))
                     .contains("port " + occupied.getLocalPort() + " (HTTP)")
                     .contains("--port");
@@ -271,12 +267,11 @@ class ShardNodeIT {
     void reportsGrpcPortInUseAndClosesTheEngine() throws IOException {
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Throwable failed =
-                    catchThrowable(
-                            () ->
-                                    RunningNode.start(
-                                            directory,
-                                            Map.of("lynse.grpc.port", occupied.getLocalPort()),
-                                            null));
+                    catchThrowable(() ->
+                            RunningNode.start(
+                                    directory,
+                                    Map.of("lynse.grpc.port", occupied.getLocalPort()),
+                                    null));
             assertThat(ShardStartupException.explain(failed))
                     .contains("cannot listen on gRPC port " + occupied.getLocalPort())
                     .contains("--port");
@@ -298,10 +293,9 @@ class ShardNodeIT {
         Files.writeString(
                 file, "nonsense that is long enough to hold a head and the fixed part of it");
         assertThatThrownBy(() -> RunningNode.start(directory))
-                .satisfies(
-                        failed ->
-                                assertThat(ShardStartupException.explain(failed))
-                                        .contains(file.toString()));
+                .satisfies(failed ->
+                        assertThat(ShardStartupException.explain(failed))
+                                .contains(file.toString()));
     }
 
     private static void addRows(RunningNode node) {

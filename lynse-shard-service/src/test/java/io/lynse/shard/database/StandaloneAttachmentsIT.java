@@ -248,16 +248,15 @@ class StandaloneAttachmentsIT {
                                 SparseVector.keepingZeros(new long[] {7}, new float[1]),
                                 SparseVector.of(new long[] {8}, new float[] {1}),
                                 SparseVector.EMPTY)
-                        .map(
-                                vector ->
-                                        new VectorChanges(
-                                                null,
-                                                List.of(),
-                                                List.of(),
-                                                null,
-                                                false,
-                                                Map.of("terms", vector),
-                                                List.of()))
+                        .map(vector ->
+                                new VectorChanges(
+                                        null,
+                                        List.of(),
+                                        List.of(),
+                                        null,
+                                        false,
+                                        Map.of("terms", vector),
+                                        List.of()))
                         .toList();
         backend.writes()
                 .change(

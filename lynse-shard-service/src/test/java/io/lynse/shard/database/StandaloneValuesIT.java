@@ -84,20 +84,19 @@ class StandaloneValuesIT {
         put(1, List.of("😀", "\uffff", true, 5, "5"));
         put(4, "b");
         backend.writes().setDeleted(NAME, Ids.of(2), true, null, deadline());
-        beforeAndAfterCheckpoint(
-                () -> {
-                    assertThat(facet("a.v", null, 10))
-                            .containsExactly(
-                                    new ValueCount("b", 2),
-                                    new ValueCount(5L, 2),
-                                    new ValueCount("5", 1),
-                                    new ValueCount("\uffff", 1),
-                                    new ValueCount("😀", 1),
-                                    new ValueCount(true, 1));
-                    assertThat(facet("a.v", new Condition("has_id(2, 3)"), 1))
-                            .containsExactly(new ValueCount("b", 1));
-                    assertThat(facet("a.missing", null, 1)).isEmpty();
-                });
+        beforeAndAfterCheckpoint(() -> {
+            assertThat(facet("a.v", null, 10))
+                    .containsExactly(
+                            new ValueCount("b", 2),
+                            new ValueCount(5L, 2),
+                            new ValueCount("5", 1),
+                            new ValueCount("\uffff", 1),
+                            new ValueCount("😀", 1),
+                            new ValueCount(true, 1));
+            assertThat(facet("a.v", new Condition("has_id(2, 3)"), 1))
+                    .containsExactly(new ValueCount("b", 1));
+            assertThat(facet("a.missing", null, 1)).isEmpty();
+        });
     }
 
     @Test
@@ -112,22 +111,20 @@ class StandaloneValuesIT {
         put(1, List.of(2, 0x1p53));
         put(4, "no number");
         backend.writes().setDeleted(NAME, Ids.of(2), true, null, deadline());
-        beforeAndAfterCheckpoint(
-                () -> {
-                    assertThat(numbers(false, null, 10))
-                            .containsExactly(
-                                    row(1, 2L),
-                                    row(3, 2.0),
-                                    row(5, 2L),
-                                    row(5, 7.5),
-                                    row(1, 0x1p53),
-                                    row(6, large));
-                    assertThat(numbers(false, 2L, 2)).containsExactly(row(1, 2L), row(3, 2.0));
-                    assertThat(numbers(true, 7.5, 3))
-                            .containsExactly(row(5, 7.5), row(5, 2L), row(3, 2.0));
-                    assertThat(numbers(false, large, 10)).containsExactly(row(6, large));
-                    assertThat(numbers(true, 1L, 10)).isEmpty();
-                });
+        beforeAndAfterCheckpoint(() -> {
+            assertThat(numbers(false, null, 10))
+                    .containsExactly(
+                            row(1, 2L),
+                            row(3, 2.0),
+                            row(5, 2L),
+                            row(5, 7.5),
+                            row(1, 0x1p53),
+                            row(6, large));
+            assertThat(numbers(false, 2L, 2)).containsExactly(row(1, 2L), row(3, 2.0));
+            assertThat(numbers(true, 7.5, 3)).containsExactly(row(5, 7.5), row(5, 2L), row(3, 2.0));
+            assertThat(numbers(false, large, 10)).containsExactly(row(6, large));
+            assertThat(numbers(true, 1L, 10)).isEmpty();
+        });
     }
 
     @Test
@@ -136,10 +133,9 @@ class StandaloneValuesIT {
         put(2, List.of("1970-01-01 00:00:00.000002", "1969-12-31T23:59:59.5Z", 1, "today"));
         put(3, "1970-01-01");
         var order = new ValueOrder("a.v", ValueOrder.Kind.TIME, false, null);
-        beforeAndAfterCheckpoint(
-                () ->
-                        assertThat(orderBy(order, new Condition("NOT has_id(3)"), 10))
-                                .containsExactly(row(2, -500_000L), row(1, 2L), row(2, 2L)));
+        beforeAndAfterCheckpoint(() ->
+                assertThat(orderBy(order, new Condition("NOT has_id(3)"), 10))
+                        .containsExactly(row(2, -500_000L), row(1, 2L), row(2, 2L)));
     }
 
     @Test

@@ -502,11 +502,9 @@ class CheckpointUploadIT extends PromotedShard {
         failThreeUploads();
 
         assertThat(before.files())
-                .allSatisfy(
-                        file ->
-                                assertThat(store.list(file.key()).isEmpty())
-                                        .isEqualTo(
-                                                file.file().path().startsWith("collections/7/")));
+                .allSatisfy(file ->
+                        assertThat(store.list(file.key()).isEmpty())
+                                .isEqualTo(file.file().path().startsWith("collections/7/")));
         assertThat(report().missingObjects()).isPositive();
         var sources = new RestoreSources(store);
         var state = new StoredBackup(CLUSTER, "b", Instant.EPOCH, null, List.of(restorePoint()));
@@ -556,10 +554,8 @@ class CheckpointUploadIT extends PromotedShard {
     }
 
     private void awaitUploaded() {
-        await().until(
-                        () ->
-                                Duration.ZERO.equals(report().restorePointAge())
-                                        && !report().isFailing());
+        await().until(() ->
+                Duration.ZERO.equals(report().restorePointAge()) && !report().isFailing());
     }
 
     private StoredManifest restorePoint() {

@@ -82,14 +82,13 @@ class LocalRowsTest {
         read(() -> Fields.EMPTY);
         var inline = new ArrayList<Boolean>();
 
-        read(
-                () -> {
-                    inline.add(runsInline());
-                    now.addAndGet(Duration.ofMillis(10).toNanos());
-                    inline.add(runsInline());
-                    inline.add(runsInline());
-                    return Fields.EMPTY;
-                });
+        read(() -> {
+            inline.add(runsInline());
+            now.addAndGet(Duration.ofMillis(10).toNanos());
+            inline.add(runsInline());
+            inline.add(runsInline());
+            return Fields.EMPTY;
+        });
 
         assertThat(inline).containsExactly(true, false, false);
         assertThat(runsInline()).isTrue();
@@ -97,11 +96,10 @@ class LocalRowsTest {
 
     private boolean runsInline() {
         var handler = new AtomicReference<Thread>();
-        read(
-                () -> {
-                    handler.set(Thread.currentThread());
-                    return Fields.EMPTY;
-                });
+        read(() -> {
+            handler.set(Thread.currentThread());
+            return Fields.EMPTY;
+        });
         return Thread.currentThread().equals(handler.get());
     }
 

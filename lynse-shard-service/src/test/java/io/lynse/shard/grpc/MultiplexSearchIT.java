@@ -70,15 +70,14 @@ class MultiplexSearchIT extends PromotedShard {
     void cancellingACallStopsItsSearches() {
         SearchRequest endless = endlessSearch();
         try (Context.CancellableContext context = Context.current().withCancellation()) {
-            context.run(
-                    () -> {
-                        StreamObserver<NumberedSearch> call =
-                                shard.async()
-                                        .withDeadlineAfter(1, TimeUnit.HOURS)
-                                        .multiplexSearch(new RunningShard.Collector<>());
-                        call.onNext(NumberedSearch.newBuilder().setRequest(endless).build());
-                        call.onCompleted();
-                    });
+            context.run(() -> {
+                StreamObserver<NumberedSearch> call =
+                        shard.async()
+                                .withDeadlineAfter(1, TimeUnit.HOURS)
+                                .multiplexSearch(new RunningShard.Collector<>());
+                call.onNext(NumberedSearch.newBuilder().setRequest(endless).build());
+                call.onCompleted();
+            });
             awaitSearchRunning(true);
         }
 
@@ -89,11 +88,10 @@ class MultiplexSearchIT extends PromotedShard {
     void cancellingASeparateCallStopsItsSearch() {
         SearchRequest endless = endlessSearch();
         try (Context.CancellableContext context = Context.current().withCancellation()) {
-            context.run(
-                    () ->
-                            shard.async()
-                                    .withDeadlineAfter(1, TimeUnit.HOURS)
-                                    .search(endless, new RunningShard.Collector<>()));
+            context.run(() ->
+                    shard.async()
+                            .withDeadlineAfter(1, TimeUnit.HOURS)
+                            .search(endless, new RunningShard.Collector<>()));
             awaitSearchRunning(true);
         }
 

@@ -236,16 +236,15 @@ public final class RunningShard implements AutoCloseable {
      * @throws io.grpc.StatusRuntimeException the node's error
      */
     WriteReply write(@Nullable WriteHeader header, List<ByteString> data) {
-        return write(
-                out -> {
-                    if (header != null) {
-                        out.onNext(WriteChunk.newBuilder().setHeader(header).build());
-                    }
-                    for (ByteString part : data) {
-                        out.onNext(WriteChunk.newBuilder().setData(part).build());
-                    }
-                    out.onCompleted();
-                });
+        return write(out -> {
+            if (header != null) {
+                out.onNext(WriteChunk.newBuilder().setHeader(header).build());
+            }
+            for (ByteString part : data) {
+                out.onNext(WriteChunk.newBuilder().setData(part).build());
+            }
+            out.onCompleted();
+        });
     }
 
     WriteReply write(Consumer<StreamObserver<WriteChunk>> sender) {
@@ -257,17 +256,16 @@ public final class RunningShard implements AutoCloseable {
     /** Concatenates the chunks of a response. */
     static ByteString join(Iterator<Chunk> chunks) {
         var bytes = ByteString.newOutput();
-        chunks.forEachRemaining(
-                chunk -> {
-                    if (chunk.getData().size() > 1 << 20) {
-                        throw new AssertionError("a chunk of " + chunk.getData().size() + " bytes");
-                    }
-                    try {
-                        chunk.getData().writeTo(bytes);
-                    } catch (IOException impossible) {
-                        throw new AssertionError(impossible);
-                    }
-                });
+        chunks.forEachRemaining(chunk -> {
+            if (chunk.getData().size() > 1 << 20) {
+                throw new AssertionError("a chunk of " + chunk.getData().size() + " bytes");
+            }
+            try {
+                chunk.getData().writeTo(bytes);
+            } catch (IOException impossible) {
+                throw new AssertionError(impossible);
+            }
+        });
         return bytes.toByteString();
     }
 

@@ -205,11 +205,8 @@ class ShardFencingIT extends PromotedShard {
                 ListCollectionsRequest.newBuilder()
                         .setFence(fence(2).toBuilder().setUnderLease(6))
                         .build();
-        assertThatThrownBy(
-                        () ->
-                                shard.stub()
-                                        .withDeadlineAfter(2, TimeUnit.SECONDS)
-                                        .listCollections(listed))
+        assertThatThrownBy(() ->
+                        shard.stub().withDeadlineAfter(2, TimeUnit.SECONDS).listCollections(listed))
                 .isInstanceOf(StatusRuntimeException.class);
         shard.probe(view(3, 3)); // removes the replica from the group
         assertThat(

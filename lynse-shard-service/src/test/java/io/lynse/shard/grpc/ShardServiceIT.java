@@ -170,10 +170,8 @@ class ShardServiceIT extends PromotedShard {
                                                 .build())
                                 .getCollectionsList())
                 .singleElement()
-                .satisfies(
-                        listed ->
-                                assertThat(listed.getIndexParameters())
-                                        .isEqualTo(setting.getParameters()));
+                .satisfies(listed ->
+                        assertThat(listed.getIndexParameters()).isEqualTo(setting.getParameters()));
     }
 
     @Test
@@ -223,13 +221,12 @@ class ShardServiceIT extends PromotedShard {
         for (int round = 0; round < 12; round++) {
             CompletableFuture<?>[] writes =
                     IntStream.range(0, 5_000)
-                            .mapToObj(
-                                    _ ->
-                                            shard.member.write(
-                                                    known,
-                                                    other,
-                                                    RequestMemory.unbounded(),
-                                                    Deadline.after(Duration.ofMinutes(1))))
+                            .mapToObj(_ ->
+                                    shard.member.write(
+                                            known,
+                                            other,
+                                            RequestMemory.unbounded(),
+                                            Deadline.after(Duration.ofMinutes(1))))
                             .toArray(CompletableFuture[]::new);
             CompletableFuture.allOf(writes).join();
         }
@@ -336,29 +333,22 @@ class ShardServiceIT extends PromotedShard {
         assertInvalid(
                 "part",
                 () ->
-                        shard.write(
-                                out -> {
-                                    out.onNext(WriteChunk.getDefaultInstance());
-                                    out.onCompleted();
-                                }));
+                        shard.write(out -> {
+                            out.onNext(WriteChunk.getDefaultInstance());
+                            out.onCompleted();
+                        }));
         assertInvalid(
                 "header",
                 () ->
-                        shard.write(
-                                out -> {
-                                    for (int i = 0; i < 2; i++) {
-                                        out.onNext(
-                                                WriteChunk.newBuilder()
-                                                        .setHeader(
-                                                                header(
-                                                                        1,
-                                                                        EntryType.COMPACT_VALUE,
-                                                                        1,
-                                                                        0))
-                                                        .build());
-                                    }
-                                    out.onCompleted();
-                                }));
+                        shard.write(out -> {
+                            for (int i = 0; i < 2; i++) {
+                                out.onNext(
+                                        WriteChunk.newBuilder()
+                                                .setHeader(header(1, EntryType.COMPACT_VALUE, 1, 0))
+                                                .build());
+                            }
+                            out.onCompleted();
+                        }));
         assertThat(shard.engine.lastLsn().value()).isEqualTo(before);
         await().until(() -> shard.budget.usedBytes() == 0); // released just after the response
     }

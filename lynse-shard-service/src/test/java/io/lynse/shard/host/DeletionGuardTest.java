@@ -103,12 +103,8 @@ class DeletionGuardTest {
                 version,
                 nextSerial,
                 Arrays.stream(members.split(" "))
-                        .map(
-                                member ->
-                                        "grpc://"
-                                                + member.charAt(0)
-                                                + ":9400/g00-"
-                                                + member.substring(1))
+                        .map(member ->
+                                "grpc://" + member.charAt(0) + ":9400/g00-" + member.substring(1))
                         .collect(Collectors.toSet()));
     }
 }

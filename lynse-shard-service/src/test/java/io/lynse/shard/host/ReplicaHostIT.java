@@ -171,10 +171,9 @@ class ReplicaHostIT {
             HostGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(1, TimeUnit.MINUTES)
                     .probeMembers(request.build())
-                    .forEachRemaining(
-                            reply ->
-                                    reply.getResultsList()
-                                            .forEach(each -> results[each.getIndex()] = each));
+                    .forEachRemaining(reply ->
+                            reply.getResultsList()
+                                    .forEach(each -> results[each.getIndex()] = each));
 
             assertThat(results[0].getReply().getRole()).isEqualTo("primary");
             assertThat(results[1].getFailure()).contains("g02-3");
@@ -217,13 +216,12 @@ class ReplicaHostIT {
         host.reconcile(image(CLUSTER, 11, 4, SECOND, "g02-3"));
 
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(registry.scrape())
-                                        .doesNotContain(FIRST)
-                                        .contains(
-                                                "lynse_rows{group=\"g01\",member=\"g01-2\"} 0.0",
-                                                "lynse_rows{group=\"g02\",member=\"g02-3\"} 0.0"));
+                .untilAsserted(() ->
+                        assertThat(registry.scrape())
+                                .doesNotContain(FIRST)
+                                .contains(
+                                        "lynse_rows{group=\"g01\",member=\"g01-2\"} 0.0",
+                                        "lynse_rows{group=\"g02\",member=\"g02-3\"} 0.0"));
     }
 
     @Test
@@ -246,10 +244,8 @@ class ReplicaHostIT {
         host.bindTo(registry);
 
         eventually()
-                .until(
-                        () ->
-                                registry.get("lynse.disk.level").tag("level", "low").gauge().value()
-                                        == 1);
+                .until(() ->
+                        registry.get("lynse.disk.level").tag("level", "low").gauge().value() == 1);
         assertThat(registry.get("lynse.disk.hard.free").gauge().value()).isEqualTo(1);
     }
 
@@ -301,10 +297,9 @@ class ReplicaHostIT {
         host.reconcile(image(CLUSTER, 11, 2, "g02-0"));
 
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(root.resolve("data/members").toFile().list())
-                                        .containsExactlyInAnyOrder(SECOND, "g02-0"));
+                .untilAsserted(() ->
+                        assertThat(root.resolve("data/members").toFile().list())
+                                .containsExactlyInAnyOrder(SECOND, "g02-0"));
         assertAbsent(FIRST);
         stop();
         assertThat(directoryOf(SECOND)).exists();
@@ -453,11 +448,10 @@ class ReplicaHostIT {
             assertThat(report.getCallerAddress()).isEqualTo("127.0.0.1");
             assertThat(report.getClusterId()).isEqualTo(CLUSTER);
             eventually()
-                    .until(
-                            () ->
-                                    describe(request.build())
-                                            .getDialBackNodeId()
-                                            .equals(joining.nodeId().value()));
+                    .until(() ->
+                            describe(request.build())
+                                    .getDialBackNodeId()
+                                    .equals(joining.nodeId().value()));
         }
         assertThat(describe(request.build()).getDialBackNodeId()).isEmpty();
         assertStatus(
@@ -661,10 +655,9 @@ class ReplicaHostIT {
 
     private void assertAbsent(String member) {
         assertThatThrownBy(() -> status(member))
-                .satisfies(
-                        failure ->
-                                assertThat(GrpcErrors.fromGrpc(failure))
-                                        .containsInstanceOf(LynseError.Unavailable.class));
+                .satisfies(failure ->
+                        assertThat(GrpcErrors.fromGrpc(failure))
+                                .containsInstanceOf(LynseError.Unavailable.class));
     }
 
     private static void assertStatus(ThrowingCallable call, Status.Code code) {

@@ -85,15 +85,13 @@ class LeaseGateTest {
     @Test
     void readWaitsForChangeWithUnknownOutcome() {
         last.set(8);
-        assertThatThrownBy(
-                        () ->
-                                change(
-                                                FIRST,
-                                                CompletableFuture.failedFuture(
-                                                        new LynseException(
-                                                                new LynseError.OutcomeUnknown(
-                                                                        "late"))))
-                                        .join())
+        assertThatThrownBy(() ->
+                        change(
+                                        FIRST,
+                                        CompletableFuture.failedFuture(
+                                                new LynseException(
+                                                        new LynseError.OutcomeUnknown("late"))))
+                                .join())
                 .hasCauseInstanceOf(LynseException.class);
         assertThatThrownBy(() -> gate.awaitReadable(NEXT, inSeconds(0)))
                 .isInstanceOfSatisfying(
@@ -130,14 +128,13 @@ class LeaseGateTest {
 
     @Test
     void changeThatFailsToStartDoesNotBlockNewLease() {
-        assertThatThrownBy(
-                        () ->
-                                gate.runChange(
-                                        FIRST,
-                                        inSeconds(0),
-                                        () -> {
-                                            throw new IllegalStateException("failed to start");
-                                        }))
+        assertThatThrownBy(() ->
+                        gate.runChange(
+                                FIRST,
+                                inSeconds(0),
+                                () -> {
+                                    throw new IllegalStateException("failed to start");
+                                }))
                 .hasMessage("failed to start");
         gate.awaitReadable(NEXT, inSeconds(0));
     }

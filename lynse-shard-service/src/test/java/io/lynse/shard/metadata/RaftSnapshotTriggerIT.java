@@ -40,10 +40,9 @@ class RaftSnapshotTriggerIT {
 
             for (long proposal : List.of(1L, 2L, 3L)) {
                 await().ignoreExceptions()
-                        .until(
-                                () ->
-                                        owner.propose(new byte[16], proposal, entry).join()
-                                                instanceof ProposalResult.Committed);
+                        .until(() ->
+                                owner.propose(new byte[16], proposal, entry).join()
+                                        instanceof ProposalResult.Committed);
             }
 
             await().until(() -> hasSnapshot(directory.resolve(group + "/sm")));

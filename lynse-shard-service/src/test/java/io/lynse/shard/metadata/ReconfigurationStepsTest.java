@@ -88,14 +88,13 @@ class ReconfigurationStepsTest {
 
     private static List<Owner> owners(String text) {
         return Arrays.stream(text.split(" "))
-                .map(
-                        name -> {
-                            int at = name.indexOf('@');
-                            return Owner.newBuilder()
-                                    .setNodeId(at < 0 ? name : name.substring(0, at))
-                                    .setAddress("host:" + (at < 0 ? "1" : name.substring(at + 1)))
-                                    .build();
-                        })
+                .map(name -> {
+                    int at = name.indexOf('@');
+                    return Owner.newBuilder()
+                            .setNodeId(at < 0 ? name : name.substring(0, at))
+                            .setAddress("host:" + (at < 0 ? "1" : name.substring(at + 1)))
+                            .build();
+                })
                 .toList();
     }
 }

@@ -52,13 +52,9 @@ class ShortageRecoveryIT {
                             directory.resolve(group + "/current/raft-meta.tmp/child"));
             shortage.onLogFailed(new IOException(error));
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    PeriodicTask.failures().stream()
-                                            .anyMatch(
-                                                    each ->
-                                                            each.task()
-                                                                    .equals("metadata-recovery")));
+                    .until(() ->
+                            PeriodicTask.failures().stream()
+                                    .anyMatch(each -> each.task().equals("metadata-recovery")));
             assertThat(owner.describe().getGroupId()).isEqualTo(group.toString());
 
             Files.delete(obstacle);

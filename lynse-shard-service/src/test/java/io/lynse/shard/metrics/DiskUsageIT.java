@@ -28,13 +28,12 @@ class DiskUsageIT {
     void countsRemainingFilesWhileOthersAreDeleted() throws Exception {
         Files.write(directory.resolve("stable"), new byte[100]);
         var churn =
-                new FutureTask<Boolean>(
-                        () -> {
-                            for (int i = 0; i < 2000; i++) {
-                                Files.delete(Files.createFile(directory.resolve("empty" + i)));
-                            }
-                            return true;
-                        });
+                new FutureTask<Boolean>(() -> {
+                    for (int i = 0; i < 2000; i++) {
+                        Files.delete(Files.createFile(directory.resolve("empty" + i)));
+                    }
+                    return true;
+                });
         Thread.ofPlatform().start(churn);
         try {
             do {

@@ -39,21 +39,19 @@ class MemberLoopTest {
     @Test
     void blockingPartOfAnInlineTaskRunsNextOnTheMemberThread() throws Exception {
         var order = new ArrayList<String>();
-        runInline(
-                () -> {
-                    loop.executeNonBlocking(() -> order.add("later task"));
-                    loop.runBlocking(() -> order.add(Thread.currentThread().getName()));
-                });
+        runInline(() -> {
+            loop.executeNonBlocking(() -> order.add("later task"));
+            loop.runBlocking(() -> order.add(Thread.currentThread().getName()));
+        });
         assertThat(loop.submit(() -> order).get()).containsExactly("lynse-member", "later task");
     }
 
     @Test
     void failureOfAnInlineTaskIsReportedToTheMember() throws Exception {
         var cause = new IllegalStateException("expected by the test");
-        runInline(
-                () -> {
-                    throw cause;
-                });
+        runInline(() -> {
+            throw cause;
+        });
         assertThat(member.failure.get()).isSameAs(cause);
     }
 
@@ -64,11 +62,10 @@ class MemberLoopTest {
         var hung = new Semaphore(0);
         var resume = new Semaphore(0);
         var responded = new AtomicBoolean();
-        loop.execute(
-                () -> {
-                    hung.release();
-                    resume.acquireUninterruptibly();
-                });
+        loop.execute(() -> {
+            hung.release();
+            resume.acquireUninterruptibly();
+        });
         try (var otherLoop = new MemberLoop(TIMER, System::nanoTime)) {
             hung.acquire();
             member.ticks.drainPermits();
@@ -98,10 +95,9 @@ class MemberLoopTest {
                     () -> {
                         for (int task = 0; task < tasks; task++) {
                             int number = task;
-                            loop.executeNonBlocking(
-                                    () -> {
-                                        if (next[producer]++ == number) inOrder[0]++;
-                                    });
+                            loop.executeNonBlocking(() -> {
+                                if (next[producer]++ == number) inOrder[0]++;
+                            });
                             if (task % 16 == 0) Thread.yield();
                         }
                     };
@@ -117,12 +113,11 @@ class MemberLoopTest {
         var ran = new AtomicBoolean();
         while (!ran.get()) {
             Thread.sleep(1);
-            loop.executeNonBlocking(
-                    () -> {
-                        if (!caller.equals(Thread.currentThread())) return;
-                        ran.set(true);
-                        task.run();
-                    });
+            loop.executeNonBlocking(() -> {
+                if (!caller.equals(Thread.currentThread())) return;
+                ran.set(true);
+                task.run();
+            });
         }
     }
 

@@ -155,12 +155,11 @@ class PeerSenderIT {
         String name = "lynse-to-" + OTHER.uri();
         await().pollInterval(1, TimeUnit.MILLISECONDS)
                 .atMost(1, TimeUnit.MINUTES)
-                .until(
-                        () ->
-                                Thread.getAllStackTraces().keySet().stream()
-                                        .filter(thread -> thread.getName().equals(name))
-                                        .map(LockSupport::getBlocker)
-                                        .allMatch(Condition.class::isInstance));
+                .until(() ->
+                        Thread.getAllStackTraces().keySet().stream()
+                                .filter(thread -> thread.getName().equals(name))
+                                .map(LockSupport::getBlocker)
+                                .allMatch(Condition.class::isInstance));
     }
 
     private ReplicationPeers.Listener nextConnection() throws InterruptedException {

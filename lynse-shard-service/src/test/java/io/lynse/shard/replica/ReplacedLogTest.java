@@ -129,14 +129,13 @@ class ReplacedLogTest {
                         admitting.log(),
                         EntryDecoder.parse(EntryType.CREATE_DATABASE.getNumber(), 1, payload),
                         RequestMemory.unbounded());
-        loop.execute(
-                () ->
-                        member.write(
-                                FENCE,
-                                write,
-                                null,
-                                1,
-                                System.nanoTime() + Duration.ofMinutes(1).toNanos()));
+        loop.execute(() ->
+                member.write(
+                        FENCE,
+                        write,
+                        null,
+                        1,
+                        System.nanoTime() + Duration.ofMinutes(1).toNanos()));
         return write;
     }
 

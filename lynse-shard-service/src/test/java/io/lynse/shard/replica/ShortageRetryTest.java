@@ -30,28 +30,26 @@ class ShortageRetryTest {
 
     @Test
     void stopsRetryingOnShutdown() {
-        assertThatThrownBy(
-                        () ->
-                                ShortageRetry.run(
-                                        () -> {
-                                            attempts.incrementAndGet();
-                                            throw wrapped("No space left on device");
-                                        },
-                                        () -> backoffs.incrementAndGet() < 2))
+        assertThatThrownBy(() ->
+                        ShortageRetry.run(
+                                () -> {
+                                    attempts.incrementAndGet();
+                                    throw wrapped("No space left on device");
+                                },
+                                () -> backoffs.incrementAndGet() < 2))
                 .isInstanceOf(LynseException.class);
         assertThat(attempts).hasValue(2);
     }
 
     @Test
     void doesNotRetryOtherIoErrors() {
-        assertThatThrownBy(
-                        () ->
-                                ShortageRetry.run(
-                                        () -> {
-                                            attempts.incrementAndGet();
-                                            throw wrapped("Input/output error");
-                                        },
-                                        () -> backoffs.incrementAndGet() > 0))
+        assertThatThrownBy(() ->
+                        ShortageRetry.run(
+                                () -> {
+                                    attempts.incrementAndGet();
+                                    throw wrapped("Input/output error");
+                                },
+                                () -> backoffs.incrementAndGet() > 0))
                 .isInstanceOf(LynseException.class);
         assertThat(attempts).hasValue(1);
         assertThat(backoffs).hasValue(0);

@@ -168,13 +168,11 @@ class ChecksumComparisonsTest {
     private void group(MemberImage... others) {
         streams =
                 Stream.of(others)
-                        .map(
-                                other -> {
-                                    var stream =
-                                            new FollowerProgress(other, other.equals(B) ? 1 : 2, 0);
-                                    stream.markRunning();
-                                    return stream;
-                                })
+                        .map(other -> {
+                            var stream = new FollowerProgress(other, other.equals(B) ? 1 : 2, 0);
+                            stream.markRunning();
+                            return stream;
+                        })
                         .toList();
     }
 

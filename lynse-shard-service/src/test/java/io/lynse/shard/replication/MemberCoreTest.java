@@ -284,12 +284,9 @@ class MemberCoreTest extends MemberCoreFixture {
         MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         assertThat(on(a, from(B, new Fenced(F2))))
-                .anyMatch(
-                        effect ->
-                                effect
-                                                instanceof
-                                                Effect.Reply(long request, RequestResult.Unknown _)
-                                        && request == 1);
+                .anyMatch(effect ->
+                        effect instanceof Effect.Reply(long request, RequestResult.Unknown _)
+                                && request == 1);
         assertThat(a.leading()).isNull();
     }
 
@@ -355,10 +352,9 @@ class MemberCoreTest extends MemberCoreFixture {
                                                         "http://elsewhere", new NodeId("b"))))))
                 .isEmpty();
         assertThat(on(b, from(A, new Hello(F1, 9, B))))
-                .anyMatch(
-                        effect ->
-                                effect instanceof Effect.Send(var to, Report report)
-                                        && report.stream() == 9);
+                .anyMatch(effect ->
+                        effect instanceof Effect.Send(var to, Report report)
+                                && report.stream() == 9);
     }
 
     /**

@@ -222,10 +222,8 @@ class OlderCopyTest {
 
     private List<Effect> on(MemberCore core, Event event) {
         var effects = new ArrayList<>(core.on(event, now));
-        effects.removeIf(
-                effect ->
-                        effect instanceof Effect.LogMessage
-                                || effect instanceof Effect.StopShipping);
+        effects.removeIf(effect ->
+                effect instanceof Effect.LogMessage || effect instanceof Effect.StopShipping);
         return effects;
     }
 

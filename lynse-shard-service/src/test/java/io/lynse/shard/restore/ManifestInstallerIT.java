@@ -67,10 +67,9 @@ class ManifestInstallerIT {
                                 new ManifestBlock(
                                         "app", 1, List.of(new ManifestSegment(BLOCK_KEY, 8, 0)))));
         try (CheckpointReceiver receiver = engine.storage().checkpointReceiver()) {
-            assertThatThrownBy(
-                            () ->
-                                    new ManifestInstaller(store)
-                                            .stage(manifest, null, receiver, () -> false))
+            assertThatThrownBy(() ->
+                            new ManifestInstaller(store)
+                                    .stage(manifest, null, receiver, () -> false))
                     .isInstanceOf(ObjectStoreException.class)
                     .hasMessageContainingAll(store.locate(key), reason);
         }

@@ -138,10 +138,9 @@ class CatchUpIT {
     @Test
     void corruptChunkIsFetchedAgain() throws Exception {
         var checkpointSource =
-                new FaultySource(
-                        (number, _, chunk) -> {
-                            if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
-                        });
+                new FaultySource((number, _, chunk) -> {
+                    if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
+                });
         installAndVerify(fetchCheckpoint(checkpointSource));
         assertThat(checkpointSource.acquisitions.get()).isGreaterThan(1);
     }
@@ -158,14 +157,13 @@ class CatchUpIT {
         }
         installAndVerify(
                 fetchCheckpoint(
-                        new FaultySource(
-                                (number, _, _) -> {
-                                    if (number == 4 || number == 9) {
-                                        throw new LynseException(
-                                                new LynseError.Unavailable(
-                                                        "the connection broke", Duration.ZERO));
-                                    }
-                                })));
+                        new FaultySource((number, _, _) -> {
+                            if (number == 4 || number == 9) {
+                                throw new LynseException(
+                                        new LynseError.Unavailable(
+                                                "the connection broke", Duration.ZERO));
+                            }
+                        })));
         assertThat(chunks.get()).as("chunks sent").isEqualTo((int) totalChunks + 2);
     }
 
@@ -200,12 +198,11 @@ class CatchUpIT {
     void revokedLeaseIsReplacedByNewerCheckpoint() throws Exception {
         CheckpointContents contents =
                 fetchCheckpoint(
-                        new FaultySource(
-                                (number, id, _) -> {
-                                    if (number != 6) return;
-                                    source.write(2000, 10);
-                                    leases.release(id);
-                                }));
+                        new FaultySource((number, id, _) -> {
+                            if (number != 6) return;
+                            source.write(2000, 10);
+                            leases.release(id);
+                        }));
         assertThat(contents.applied()).isEqualTo(source.engine.appliedLsn());
         installAndVerify(contents);
     }
@@ -226,17 +223,16 @@ class CatchUpIT {
         var reached = new CountDownLatch(1);
         var callbacks = new AtomicInteger();
         catchUp.fetch(
-                new FaultySource(
-                        (number, _, _) -> {
-                            if (number < 8) return;
-                            reached.countDown();
-                            try {
-                                Thread.sleep(Duration.ofMinutes(1)); // an unresponsive source
-                            } catch (InterruptedException cancelled) {
-                                throw new LynseException(
-                                        new LynseError.Unavailable("cancelled", Duration.ZERO));
-                            }
-                        }),
+                new FaultySource((number, _, _) -> {
+                    if (number < 8) return;
+                    reached.countDown();
+                    try {
+                        Thread.sleep(Duration.ofMinutes(1)); // an unresponsive source
+                    } catch (InterruptedException cancelled) {
+                        throw new LynseException(
+                                new LynseError.Unavailable("cancelled", Duration.ZERO));
+                    }
+                }),
                 2,
                 _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
@@ -257,13 +253,12 @@ class CatchUpIT {
         var resume = new Semaphore(0);
         var callbacks = new AtomicInteger();
         catchUp.fetch(
-                new FaultySource(
-                        (number, _, _) -> {
-                            if (number != 8) return;
-                            reached.countDown();
-                            resume.acquireUninterruptibly(); // this chunk is still delivered
-                            // afterwards
-                        }),
+                new FaultySource((number, _, _) -> {
+                    if (number != 8) return;
+                    reached.countDown();
+                    resume.acquireUninterruptibly(); // this chunk is still delivered
+                    // afterwards
+                }),
                 2,
                 _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();

@@ -36,12 +36,9 @@ class LossCheckTest {
             int count, @TempDir Path directory) {
         List<ManifestSegment> segments =
                 IntStream.range(0, count)
-                        .mapToObj(
-                                id ->
-                                        new ManifestSegment(
-                                                BucketLayout.blockSegment("c", GROUP, EPOCH, 1, id),
-                                                1,
-                                                0))
+                        .mapToObj(id ->
+                                new ManifestSegment(
+                                        BucketLayout.blockSegment("c", GROUP, EPOCH, 1, id), 1, 0))
                         .toList();
         var listed = new AtomicInteger();
         var check =
@@ -53,13 +50,10 @@ class LossCheckTest {
                                 listed.addAndGet(count);
                                 segments.stream()
                                         .skip(1)
-                                        .forEach(
-                                                each ->
-                                                        visitor.accept(
-                                                                new ObjectInfo(
-                                                                        each.key(),
-                                                                        1,
-                                                                        Instant.EPOCH)));
+                                        .forEach(each ->
+                                                visitor.accept(
+                                                        new ObjectInfo(
+                                                                each.key(), 1, Instant.EPOCH)));
                             }
                         });
         StoredManifest manifest = manifest(List.of(new ManifestBlock("main", 1, segments)));

@@ -46,11 +46,10 @@ public final class BinaryBodyBuilder {
 
     private void writeObject(Map<String, ?> pairs) {
         writeCount(pairs.size());
-        pairs.forEach(
-                (key, value) -> {
-                    writeString(key);
-                    writeValue(value);
-                });
+        pairs.forEach((key, value) -> {
+            writeString(key);
+            writeValue(value);
+        });
     }
 
     private void writeValue(@Nullable Object value) {
@@ -73,11 +72,10 @@ public final class BinaryBodyBuilder {
             case Map<?, ?> pairs -> {
                 out.write(8);
                 writeCount(pairs.size());
-                pairs.forEach(
-                        (key, inner) -> {
-                            writeString(String.valueOf(key));
-                            writeValue(inner);
-                        });
+                pairs.forEach((key, inner) -> {
+                    writeString(String.valueOf(key));
+                    writeValue(inner);
+                });
             }
             default -> throw new IllegalArgumentException("unsupported field value: " + value);
         }

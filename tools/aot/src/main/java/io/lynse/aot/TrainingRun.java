@@ -218,11 +218,10 @@ public final class TrainingRun {
         try {
             for (Task task : tasks) {
                 var _ =
-                        done.submit(
-                                () -> {
-                                    task.run();
-                                    return true;
-                                });
+                        done.submit(() -> {
+                            task.run();
+                            return true;
+                        });
             }
             for (int i = 0; i < tasks.length; i++) done.take().get();
         } catch (ExecutionException failed) {

@@ -63,9 +63,8 @@ final class BenchServer implements LogServer, AutoCloseable {
             String cluster)
             throws IOException {
         var extraLines = new StringBuilder();
-        storage.forEach(
-                (key, value) ->
-                        extraLines.append("  %s: '%s'\n".formatted(key, value.replace("'", "''"))));
+        storage.forEach((key, value) ->
+                extraLines.append("  %s: '%s'\n".formatted(key, value.replace("'", "''"))));
         Files.writeString(
                 directory.resolve("node.yaml"),
                 """

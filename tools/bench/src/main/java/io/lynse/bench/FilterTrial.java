@@ -55,13 +55,12 @@ final class FilterTrial {
             Condition unindexed =
                     atMost(Operand.coalesce(List.of(Operand.field(field))), -1L - round);
             double seconds =
-                    QueryLoad.seconds(
-                            () ->
-                                    engine.read(
-                                            BenchNode.COLLECTION,
-                                            new RowSelection.Where(unindexed),
-                                            false,
-                                            false));
+                    QueryLoad.seconds(() ->
+                            engine.read(
+                                    BenchNode.COLLECTION,
+                                    new RowSelection.Where(unindexed),
+                                    false,
+                                    false));
             if (round > 0) rowsPerSecond.add(sorted.length / seconds);
         }
         results.put(BenchFigure.FILTER_ROWS_PER_S, rowsPerSecond.median());

@@ -227,10 +227,8 @@ final class FiltersBenchCommand implements Callable<Integer> {
 
     private String toJson(Map<String, Double> results) {
         return results.entrySet().stream()
-                .map(
-                        each ->
-                                String.format(
-                                        Locale.ROOT, "\"%s\":%.3f", each.getKey(), each.getValue()))
+                .map(each ->
+                        String.format(Locale.ROOT, "\"%s\":%.3f", each.getKey(), each.getValue()))
                 .collect(Collectors.joining(",", "{\"rows\":" + rows + ",", "}"));
     }
 }

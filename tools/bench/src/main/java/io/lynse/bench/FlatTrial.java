@@ -106,14 +106,12 @@ final class FlatTrial {
         var stockTimes = new Samples();
         double stockRate =
                 STOCK_QUERIES
-                        / QueryLoad.seconds(
-                                () -> {
-                                    for (int i = 0; i < STOCK_QUERIES; i++) {
-                                        int number = i;
-                                        stockTimes.add(
-                                                1e3 * QueryLoad.seconds(() -> stockSearch(number)));
-                                    }
-                                });
+                        / QueryLoad.seconds(() -> {
+                            for (int i = 0; i < STOCK_QUERIES; i++) {
+                                int number = i;
+                                stockTimes.add(1e3 * QueryLoad.seconds(() -> stockSearch(number)));
+                            }
+                        });
         var times = new Samples();
         double rate = load.runSequentially(times);
         double concurrentQps = load.runConcurrently();

@@ -52,12 +52,8 @@ final class GeneratedEvents {
             List.of("GET", "GET", "GET", "GET", "POST", "POST", "PUT", "DELETE");
     private static final List<String> PATHS =
             IntStream.range(0, 300)
-                    .mapToObj(
-                            n ->
-                                    "/api/v1/"
-                                            + SERVICES.get(n % SERVICES.size())
-                                            + "/items/"
-                                            + (100 + n))
+                    .mapToObj(n ->
+                            "/api/v1/" + SERVICES.get(n % SERVICES.size()) + "/items/" + (100 + n))
                     .toList();
 
     private record StatusKind(int percent, int status, String level, String message) {}

@@ -107,10 +107,9 @@ final class IngestTrial {
                 BenchFigure.INGEST_BEST_ROWS_PER_CPU_S,
                 perCpuSecond(
                         warm.stream()
-                                .mapToDouble(
-                                        round ->
-                                                round.microsPerRow.getOrDefault(
-                                                        BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0))
+                                .mapToDouble(round ->
+                                        round.microsPerRow.getOrDefault(
+                                                BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0))
                                 .min()
                                 .orElseThrow()));
     }

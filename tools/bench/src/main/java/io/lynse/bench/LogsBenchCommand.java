@@ -284,13 +284,12 @@ final class LogsBenchCommand implements Callable<Integer> {
                 throw server.failure("a request failed: " + IoErrors.describe(failure));
             }
             server.peakResidentBytes()
-                    .ifPresent(
-                            bytes ->
-                                    report(
-                                            "peak_rss_mb",
-                                            bytes / MB,
-                                            0,
-                                            "MB of peak resident memory of the node"));
+                    .ifPresent(bytes ->
+                            report(
+                                    "peak_rss_mb",
+                                    bytes / MB,
+                                    0,
+                                    "MB of peak resident memory of the node"));
             printProgress("stopping the node, which writes a checkpoint");
             server.shutDown();
         }

@@ -59,39 +59,29 @@ final class QueryLoad implements AutoCloseable {
 
     double runSequentially(Samples millis, Query.Options options) {
         return QUERIES
-                / seconds(
-                        () -> {
-                            for (int i = 0; i < QUERIES; i++) {
-                                int number = i;
-                                millis.add(1e3 * seconds(() -> search(number, options)));
-                            }
-                        });
+                / seconds(() -> {
+                    for (int i = 0; i < QUERIES; i++) {
+                        int number = i;
+                        millis.add(1e3 * seconds(() -> search(number, options)));
+                    }
+                });
     }
 
     /** Runs one sequential client per core and returns the total queries per second. */
     double runConcurrently() {
         return clientCount
                 * QUERIES
-                / seconds(
-                        () -> {
-                            List<? extends Future<?>> running =
-                                    IntStream.range(0, clientCount)
-                                            .mapToObj(
-                                                    client ->
-                                                            clients.submit(
-                                                                    () ->
-                                                                            IntStream.range(
-                                                                                            0,
-                                                                                            QUERIES)
-                                                                                    .forEach(
-                                                                                            i ->
-                                                                                                    search(
-                                                                                                            client
-                                                                                                                            * QUERIES
-                                                                                                                    + i))))
-                                            .toList();
-                            for (Future<?> client : running) await(client);
-                        });
+                / seconds(() -> {
+                    List<? extends Future<?>> running =
+                            IntStream.range(0, clientCount)
+                                    .mapToObj(client ->
+                                            clients.submit(() ->
+                                                    IntStream.range(0, QUERIES)
+                                                            .forEach(i ->
+                                                                    search(client * QUERIES + i))))
+                                    .toList();
+                    for (Future<?> client : running) await(client);
+                });
     }
 
     /** Runs the queries in batches and returns the queries per second. */

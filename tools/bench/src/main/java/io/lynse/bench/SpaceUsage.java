@@ -56,13 +56,10 @@ final class SpaceUsage {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
             lines.filter(line -> line.startsWith("VmRSS:"))
                     .findFirst()
-                    .ifPresent(
-                            line ->
-                                    results.put(
-                                            BenchFigure.RSS_MB,
-                                            Long.parseLong(line.replaceAll("\\D", ""))
-                                                    * 1024
-                                                    / MB));
+                    .ifPresent(line ->
+                            results.put(
+                                    BenchFigure.RSS_MB,
+                                    Long.parseLong(line.replaceAll("\\D", "")) * 1024 / MB));
         } catch (IOException notLinux) {
             // The resident set size is not reported on this platform.
         }

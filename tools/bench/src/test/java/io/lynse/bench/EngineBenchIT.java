@@ -121,13 +121,12 @@ class EngineBenchIT {
 
         assertThat(output)
                 .singleElement()
-                .satisfies(
-                        line -> {
-                            JsonNode json = JsonMapper.shared().readTree(line);
-                            assertThat(json.get("benchmark").asString()).isEqualTo("engine");
-                            assertThat(json.get("element_bytes").asInt()).isEqualTo(Short.BYTES);
-                            assertThat(json.get("flat_recall_at_10").asDouble()).isEqualTo(1.0);
-                        });
+                .satisfies(line -> {
+                    JsonNode json = JsonMapper.shared().readTree(line);
+                    assertThat(json.get("benchmark").asString()).isEqualTo("engine");
+                    assertThat(json.get("element_bytes").asInt()).isEqualTo(Short.BYTES);
+                    assertThat(json.get("flat_recall_at_10").asDouble()).isEqualTo(1.0);
+                });
     }
 
     @Test

@@ -24,11 +24,10 @@ class IndexesBenchIT {
 
         assertThat(output.toString().lines().skip(2).map(line -> line.split("\\|", -1)))
                 .hasSize(2)
-                .allSatisfy(
-                        cells -> {
-                            assertThat(Double.parseDouble(cells[2])).isBetween(0.95, 1.0);
-                            assertThat(Double.parseDouble(cells[6])).isPositive();
-                        });
+                .allSatisfy(cells -> {
+                    assertThat(Double.parseDouble(cells[2])).isBetween(0.95, 1.0);
+                    assertThat(Double.parseDouble(cells[6])).isPositive();
+                });
     }
 
     @Test

@@ -41,11 +41,8 @@ class LogQueryTrialTest {
         assertThat(generator.countByHost())
                 .isEqualTo(countBy(event -> event.path("host").asString()));
         Map<String, Long> errors =
-                countBy(
-                        event ->
-                                event.path("level").asString().equals("error")
-                                        ? bucket(event)
-                                        : "other");
+                countBy(event ->
+                        event.path("level").asString().equals("error") ? bucket(event) : "other");
         errors.remove("other");
         assertThat(generator.errorsByBucket()).isEqualTo(errors);
         assertThat(generator.keywordCount())

@@ -25,10 +25,9 @@ class SearchBenchIT {
         assertThat(output.toString().lines().filter(line -> line.startsWith("Built"))).hasSize(1);
         assertThat(output.toString().lines().filter(line -> line.contains("%")))
                 .hasSize(4)
-                .allSatisfy(
-                        line ->
-                                assertThat(Double.parseDouble(line.split("\\|", -1)[3]))
-                                        .isBetween(0.9, 1.0));
+                .allSatisfy(line ->
+                        assertThat(Double.parseDouble(line.split("\\|", -1)[3]))
+                                .isBetween(0.9, 1.0));
     }
 
     @Test

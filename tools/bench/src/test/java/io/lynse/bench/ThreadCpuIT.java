@@ -27,11 +27,10 @@ class ThreadCpuIT {
             Thread worker =
                     Thread.ofPlatform()
                             .name("lynse-flush")
-                            .start(
-                                    () -> {
-                                        work();
-                                        await(mayEnd);
-                                    });
+                            .start(() -> {
+                                work();
+                                await(mayEnd);
+                            });
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(() -> cpu.read().since(before).of(Stage.FLUSH) >= WORK_NANOS);
@@ -53,11 +52,10 @@ class ThreadCpuIT {
             Thread merge =
                     Thread.ofPlatform()
                             .name("Lucene Merge Thread #0")
-                            .start(
-                                    () -> {
-                                        started.countDown();
-                                        await(mayEnd);
-                                    });
+                            .start(() -> {
+                                started.countDown();
+                                await(mayEnd);
+                            });
             started.await(); // the thread name is now visible in /proc
             Thread waiting = Thread.ofPlatform().start(cpu::awaitMerges);
             Awaitility.await()

@@ -106,10 +106,8 @@ final class BackupCommand implements Runnable {
                                 HttpStatusException::isRetryableIfIdempotent);
             }
             job.path("report")
-                    .forEach(
-                            line ->
-                                    TerminalText.println(
-                                            spec.commandLine().getOut(), line.asString()));
+                    .forEach(line ->
+                            TerminalText.println(spec.commandLine().getOut(), line.asString()));
             if (job.path("state").asString().equals("done")) return 0;
             throw new CommandFailedException(TerminalText.escape(job.path("error").asString()));
         }

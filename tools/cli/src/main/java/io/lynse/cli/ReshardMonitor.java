@@ -51,41 +51,38 @@ final class ReshardMonitor {
      * @throws CommandFailedException if the resharding is cancelled, or cannot be observed
      */
     JsonNode awaitSwitch(int shards) throws InterruptedException {
-        return await(
-                () -> {
-                    JsonNode entry = poll();
-                    if (entry.path("to_shards").asInt(0) != shards)
-                        return Optional.of(requireShards(shards));
-                    if (isCancelling(entry)) throw cancelled();
-                    if (isSwitched(entry)) return Optional.of(entry);
-                    show(entry);
-                    return Optional.empty();
-                });
+        return await(() -> {
+            JsonNode entry = poll();
+            if (entry.path("to_shards").asInt(0) != shards)
+                return Optional.of(requireShards(shards));
+            if (isCancelling(entry)) throw cancelled();
+            if (isSwitched(entry)) return Optional.of(entry);
+            show(entry);
+            return Optional.empty();
+        });
     }
 
     /** Returns when the copy is no longer in the metadata. */
     void awaitCancellation() throws InterruptedException {
-        await(
-                () -> {
-                    JsonNode entry = poll();
-                    if (!isCancelling(entry)) return Optional.of(entry);
-                    show(entry);
-                    return Optional.empty();
-                });
+        await(() -> {
+            JsonNode entry = poll();
+            if (!isCancelling(entry)) return Optional.of(entry);
+            show(entry);
+            return Optional.empty();
+        });
     }
 
     /** Returns when the old shards are no longer in the metadata. */
     void awaitFinish() throws InterruptedException {
-        await(
-                () -> {
-                    JsonNode entry = poll();
-                    if (!isSwitched(entry)) return Optional.of(entry);
-                    show(entry);
-                    // A new leader does not know the earlier request.
-                    if (entry.path("stage").asString("").equals("grace_period"))
-                        client.call(PATH + "/finish", LynseClient.requestBody(target));
-                    return Optional.empty();
-                });
+        await(() -> {
+            JsonNode entry = poll();
+            if (!isSwitched(entry)) return Optional.of(entry);
+            show(entry);
+            // A new leader does not know the earlier request.
+            if (entry.path("stage").asString("").equals("grace_period"))
+                client.call(PATH + "/finish", LynseClient.requestBody(target));
+            return Optional.empty();
+        });
     }
 
     /** A resharding leaves the list after a cancellation, and also after its successful end. */

@@ -73,12 +73,11 @@ final class RetentionCommand implements Runnable {
         for (JsonNode rate : data.path("ingest_rates"))
             print("  " + rate.path("stream").asString() + ": " + rate(rate.path(RATE)));
         data.path("problems")
-                .forEach(
-                        each ->
-                                print(
-                                        each.path("cause").asString()
-                                                + " "
-                                                + each.path("action").asString()));
+                .forEach(each ->
+                        print(
+                                each.path("cause").asString()
+                                        + " "
+                                        + each.path("action").asString()));
     }
 
     @Command(
@@ -204,12 +203,11 @@ final class RetentionCommand implements Runnable {
         deletes.path("streams")
                 .forEach(each -> print("  " + each.path("name").asString() + ": " + size(each)));
         deletes.path("unavailable_groups")
-                .forEach(
-                        group ->
-                                print(
-                                        "  shard group "
-                                                + group.asString()
-                                                + " is unavailable and not counted"));
+                .forEach(group ->
+                        print(
+                                "  shard group "
+                                        + group.asString()
+                                        + " is unavailable and not counted"));
         if (!changed)
             throw new CommandFailedException("nothing was changed; add --yes to make the change");
     }

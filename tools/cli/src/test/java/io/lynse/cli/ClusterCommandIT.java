@@ -45,18 +45,16 @@ class ClusterCommandIT {
         assertThat(coordinator.requests())
                 .hasSize(1)
                 .first()
-                .satisfies(
-                        request -> {
-                            assertThat(request.method()).isEqualTo("POST");
-                            assertThat(request.headers())
-                                    .containsEntry("Authorization", "Bearer k");
-                            assertThat(
-                                            JsonMapper.shared()
-                                                    .readTree(request.text())
-                                                    .at("/owners/2")
-                                                    .asString())
-                                    .isEqualTo("http://c:1");
-                        });
+                .satisfies(request -> {
+                    assertThat(request.method()).isEqualTo("POST");
+                    assertThat(request.headers()).containsEntry("Authorization", "Bearer k");
+                    assertThat(
+                                    JsonMapper.shared()
+                                            .readTree(request.text())
+                                            .at("/owners/2")
+                                            .asString())
+                            .isEqualTo("http://c:1");
+                });
     }
 
     @Test
@@ -83,12 +81,11 @@ class ClusterCommandIT {
         assertThat(run("set-min-active-members", "two")).isEqualTo(2);
         assertThat(coordinator.requests())
                 .singleElement()
-                .satisfies(
-                        request ->
-                                assertThat(JsonMapper.shared().readTree(request.text()))
-                                        .isEqualTo(
-                                                JsonMapper.shared()
-                                                        .readTree("{\"min_active_members\":2}")));
+                .satisfies(request ->
+                        assertThat(JsonMapper.shared().readTree(request.text()))
+                                .isEqualTo(
+                                        JsonMapper.shared()
+                                                .readTree("{\"min_active_members\":2}")));
     }
 
     @Test

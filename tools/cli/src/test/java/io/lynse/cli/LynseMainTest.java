@@ -86,11 +86,10 @@ class LynseMainTest {
     void aCommandHasTheSameHelpWithoutTheOtherCommands() {
         Map<String, CommandLine> all = LynseMain.commandLine().getSubcommands();
 
-        all.forEach(
-                (name, command) ->
-                        assertThat(LynseMain.commandLine(name).getSubcommands())
-                                .extractingByKey(name)
-                                .returns(command.getUsageMessage(), CommandLine::getUsageMessage));
+        all.forEach((name, command) ->
+                assertThat(LynseMain.commandLine(name).getSubcommands())
+                        .extractingByKey(name)
+                        .returns(command.getUsageMessage(), CommandLine::getUsageMessage));
         assertThat(LynseMain.commandLine("status").getSubcommands()).containsOnlyKeys("status");
         assertThat(LynseMain.commandLine("help").getSubcommands()).hasSameSizeAs(all);
     }

@@ -121,10 +121,8 @@ class StatusCommandIT {
         String replicas =
                 Stream.of(states.split(" "))
                         .filter(state -> !state.isEmpty())
-                        .map(
-                                state ->
-                                        "{\"uri\":\"%s-node\",\"state\":\"%s\"}"
-                                                .formatted(state, state))
+                        .map(state ->
+                                "{\"uri\":\"%s-node\",\"state\":\"%s\"}".formatted(state, state))
                         .collect(Collectors.joining(","));
         String info = "{\"shard_groups\":[{\"name\":\"g0\",\"replicas\":[" + replicas + "]}]}";
         String status =

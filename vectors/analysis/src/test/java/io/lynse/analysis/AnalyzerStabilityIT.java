@@ -76,14 +76,12 @@ class AnalyzerStabilityIT {
         assertThat(
                         Arrays.stream(Language.values())
                                 .map(Language::label)
-                                .map(
-                                        language ->
-                                                language
-                                                        + "="
-                                                        + checksum(
-                                                                "tokenizer=whitespace stemmer="
-                                                                        + language,
-                                                                text.toString())))
+                                .map(language ->
+                                        language
+                                                + "="
+                                                + checksum(
+                                                        "tokenizer=whitespace stemmer=" + language,
+                                                        text.toString())))
                 .containsExactly(
                         "none=-806414648",
                         "arabic=-1322658073",

@@ -80,16 +80,15 @@ record IndexSurvey(
                             counts.named.getOrDefault(field.name(), Stored.NONE),
                             progress));
         }
-        inverted.forEach(
-                (label, progress) -> {
-                    String[] words = label.split(":", 2);
-                    String name = words.length == 1 ? "" : words[1];
-                    Stored stored =
-                            words[0].equals(SparseIndexKey.KIND)
-                                    ? counts.sparse.getOrDefault(name, Stored.NONE)
-                                    : Stored.NONE;
-                    all.add(new IndexSummary(words[0], name, "", 0, stored, progress));
-                });
+        inverted.forEach((label, progress) -> {
+            String[] words = label.split(":", 2);
+            String name = words.length == 1 ? "" : words[1];
+            Stored stored =
+                    words[0].equals(SparseIndexKey.KIND)
+                            ? counts.sparse.getOrDefault(name, Stored.NONE)
+                            : Stored.NONE;
+            all.add(new IndexSummary(words[0], name, "", 0, stored, progress));
+        });
         return all;
     }
 
@@ -181,10 +180,8 @@ record IndexSurvey(
             sizes.keySet().removeIf(key -> !(key instanceof PostingsKey));
             sizes.putAll(files.sizes(segment.reader()));
             long rows = liveRows(segment);
-            sizes.forEach(
-                    (key, bytes) ->
-                            byKey.merge(
-                                    key, new Progress(State.READY, rows, bytes), Progress::plus));
+            sizes.forEach((key, bytes) ->
+                    byKey.merge(key, new Progress(State.READY, rows, bytes), Progress::plus));
             if (!files.isLarge(segment.reader())) continue;
             for (PostingsKey<?> key : wanted) {
                 if (!sizes.containsKey(key)) byKey.merge(key, missing, Progress::plus);

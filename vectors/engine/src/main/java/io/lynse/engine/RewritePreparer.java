@@ -68,10 +68,9 @@ public final class RewritePreparer {
                     sequence.ids()
                             .pick(
                                     IntStream.range(0, sequence.steps().size())
-                                            .filter(
-                                                    i ->
-                                                            sequence.steps().get(i).kind()
-                                                                    == ChangeStep.Kind.PATCH)
+                                            .filter(i ->
+                                                    sequence.steps().get(i).kind()
+                                                            == ChangeStep.Kind.PATCH)
                                             .toArray());
         };
     }

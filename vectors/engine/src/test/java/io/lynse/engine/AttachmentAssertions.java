@@ -109,12 +109,10 @@ public final class AttachmentAssertions {
         var projected = new NaiveCollection();
         model.named
                 .getOrDefault(field.name(), Map.of())
-                .forEach(
-                        (key, vector) -> {
-                            NaiveCollection.Row row = Objects.requireNonNull(model.rows.get(key));
-                            if (!row.deleted())
-                                projected.insert(key, vector, row.fields(), row.stamp());
-                        });
+                .forEach((key, vector) -> {
+                    NaiveCollection.Row row = Objects.requireNonNull(model.rows.get(key));
+                    if (!row.deleted()) projected.insert(key, vector, row.fields(), row.stamp());
+                });
         float[] query = AttachmentChange.exactValues(field.dimension(), random);
         var options = new Query.Options(ALL, true, 0);
         Hits hits =
@@ -127,18 +125,17 @@ public final class AttachmentAssertions {
             Engine engine, CollectionId id, NaiveCollection model, Random random) {
         SparseVector query = AttachmentChange.sparseVector(random);
         var scores = new TreeMap<RowId, Float>(RowId.ORDER);
-        model.sparse.forEach(
-                (key, vector) -> {
-                    float score = 0;
-                    for (int i = 0; i < vector.size(); i++) {
-                        for (int q = 0; q < query.size(); q++) {
-                            if (vector.index(i) == query.index(q))
-                                score += vector.value(i) * query.value(q);
-                        }
-                    }
-                    if (score != 0 && !Objects.requireNonNull(model.rows.get(key)).deleted())
-                        scores.put(key, score);
-                });
+        model.sparse.forEach((key, vector) -> {
+            float score = 0;
+            for (int i = 0; i < vector.size(); i++) {
+                for (int q = 0; q < query.size(); q++) {
+                    if (vector.index(i) == query.index(q))
+                        score += vector.value(i) * query.value(q);
+                }
+            }
+            if (score != 0 && !Objects.requireNonNull(model.rows.get(key)).deleted())
+                scores.put(key, score);
+        });
         Hits hits =
                 engine.searchSparse(
                         id, null, query, new Query.Options(ALL, false, 0), MEMORY, deadline());

@@ -72,10 +72,8 @@ public record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
     /** Counts the top k found ids that are among the top k expected ids. */
     public static long overlap(Ids found, Ids expected, int k) {
         return IntStream.range(0, Math.min(k, found.size()))
-                .filter(
-                        i ->
-                                IntStream.range(0, k)
-                                        .anyMatch(j -> found.intAt(i) == expected.intAt(j)))
+                .filter(i ->
+                        IntStream.range(0, k).anyMatch(j -> found.intAt(i) == expected.intAt(j)))
                 .count();
     }
 

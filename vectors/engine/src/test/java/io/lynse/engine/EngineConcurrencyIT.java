@@ -153,10 +153,8 @@ class EngineConcurrencyIT {
             // Return all rows, so that running a search takes much longer than submitting one.
             var all = new Query.Options(5000, true, 0);
             for (int i = 0; i < 40; i++) {
-                searches.add(
-                        () ->
-                                engine.engine().search(id, new Query(vector(1, 2), all)).size()
-                                        == 5000);
+                searches.add(() ->
+                        engine.engine().search(id, new Query(vector(1, 2), all)).size() == 5000);
             }
             int succeeded = 0;
             int rejected = 0;
@@ -200,23 +198,21 @@ class EngineConcurrencyIT {
             for (int row = 0; row < rows.length; row++) {
                 assertThat(results.get(row).ids()).isEqualTo(Ids.of(row));
             }
-            assertThatThrownBy(
-                            () ->
-                                    engine.engine()
-                                            .batchSearch(
-                                                    id,
-                                                    Vectors.of(new float[3]),
-                                                    new Query.Options(1, false, 0)))
+            assertThatThrownBy(() ->
+                            engine.engine()
+                                    .batchSearch(
+                                            id,
+                                            Vectors.of(new float[3]),
+                                            new Query.Options(1, false, 0)))
                     .hasMessage("Dimension mismatch: expected 8, got 3");
-            assertThatThrownBy(
-                            () ->
-                                    engine.engine()
-                                            .batchSearch(
-                                                    id,
-                                                    Vectors.of(rows),
-                                                    new Query.Options(1, false, 0),
-                                                    RequestMemory.unbounded(),
-                                                    Deadline.after(Duration.ZERO)))
+            assertThatThrownBy(() ->
+                            engine.engine()
+                                    .batchSearch(
+                                            id,
+                                            Vectors.of(rows),
+                                            new Query.Options(1, false, 0),
+                                            RequestMemory.unbounded(),
+                                            Deadline.after(Duration.ZERO)))
                     .hasMessageContaining("0 of 50 queries completed before the deadline");
         }
     }

@@ -249,12 +249,11 @@ class EngineIT {
                         .setCollection("c");
         assertThat(engine.create(again)).isEqualTo(id);
         assertThatThrownBy(() -> engine.create("c")).hasMessage("Collection already exists: c");
-        assertThatThrownBy(
-                        () ->
-                                engine.create(
-                                        CreateCollection.newBuilder()
-                                                .setDatabase("none")
-                                                .setCollection("c")))
+        assertThatThrownBy(() ->
+                        engine.create(
+                                CreateCollection.newBuilder()
+                                        .setDatabase("none")
+                                        .setCollection("c")))
                 .hasMessage("Database not found: none");
         assertThatThrownBy(() -> engine.create(again.setCollection("other")))
                 .hasMessageContaining("is already assigned to another collection");
@@ -316,11 +315,10 @@ class EngineIT {
     @Test
     void doesNotAppendMalformedEntry() {
         var last = engine.engine().lastLsn();
-        assertThatThrownBy(
-                        () ->
-                                engine.engine()
-                                        .submit(TestEngine.EPOCH, 99, 1, ByteBuffer.allocate(0))
-                                        .join())
+        assertThatThrownBy(() ->
+                        engine.engine()
+                                .submit(TestEngine.EPOCH, 99, 1, ByteBuffer.allocate(0))
+                                .join())
                 .hasCauseInstanceOf(LynseException.class)
                 .hasMessageContaining("unknown entry type 99");
         assertThat(engine.engine().lastLsn()).isEqualTo(last);

@@ -46,12 +46,11 @@ class EngineSettingsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FlushThresholds(1, 1, 1, Duration.ZERO));
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                defaults.toBuilder()
-                                        .flushThresholds(FlushThresholds.DEFAULT)
-                                        .memtableBytesMax(0)
-                                        .build());
+                .isThrownBy(() ->
+                        defaults.toBuilder()
+                                .flushThresholds(FlushThresholds.DEFAULT)
+                                .memtableBytesMax(0)
+                                .build());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> defaults.toBuilder().queueBytesMax(0).build());
         assertThatIllegalArgumentException()

@@ -46,21 +46,19 @@ public final class FlushGate implements FlushObserver {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
-                .until(
-                        () -> {
-                            if (isOpen()) {
-                                closeAt(phase);
-                                change.run();
-                            } else if (polls.incrementAndGet() % POLLS_PER_CHANGE == 0
-                                    && !isHolding()) {
-                                // A checkpoint flushes without this gate, and may have taken the
-                                // row.
-                                change.run();
-                            }
-                            // Request again, in case an earlier flush has just ended.
-                            requestFlush.run();
-                            return isHolding();
-                        });
+                .until(() -> {
+                    if (isOpen()) {
+                        closeAt(phase);
+                        change.run();
+                    } else if (polls.incrementAndGet() % POLLS_PER_CHANGE == 0 && !isHolding()) {
+                        // A checkpoint flushes without this gate, and may have taken the
+                        // row.
+                        change.run();
+                    }
+                    // Request again, in case an earlier flush has just ended.
+                    requestFlush.run();
+                    return isHolding();
+                });
     }
 
     @Override

@@ -23,15 +23,12 @@ public final class ModelAssertions {
         List<Scored> expected =
                 model.searchable().stream()
                         .map(row -> new Scored(row, score(metric, query, row.vector())))
-                        .filter(
-                                row ->
-                                        options.threshold().isEmpty()
-                                                || metric.compareScores(
-                                                                row.score,
-                                                                (float)
-                                                                        options.threshold()
-                                                                                .getAsDouble())
-                                                        <= 0)
+                        .filter(row ->
+                                options.threshold().isEmpty()
+                                        || metric.compareScores(
+                                                        row.score,
+                                                        (float) options.threshold().getAsDouble())
+                                                <= 0)
                         .sorted(
                                 ((Comparator<Scored>)
                                                 (a, b) -> metric.compareScores(a.score, b.score))

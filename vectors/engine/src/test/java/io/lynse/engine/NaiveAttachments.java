@@ -101,12 +101,11 @@ public final class NaiveAttachments {
                 assertThat(actual.sparse()).isEqualTo(expected.sparse());
                 assertThat(actual.named().keySet()).isEqualTo(expected.named().keySet());
                 actual.named()
-                        .forEach(
-                                (name, vector) ->
-                                        assertThat(vector)
-                                                .isEqualTo(
-                                                        Objects.requireNonNull(
-                                                                expected.named().get(name))));
+                        .forEach((name, vector) ->
+                                assertThat(vector)
+                                        .isEqualTo(
+                                                Objects.requireNonNull(
+                                                        expected.named().get(name))));
             }
         }
     }

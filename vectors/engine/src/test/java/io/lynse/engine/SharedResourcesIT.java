@@ -118,23 +118,14 @@ class SharedResourcesIT {
         int count = 8;
         for (int i = 0; i < count; i++) useEveryPool(open());
 
-        await().untilAsserted(
-                        () -> { // temporary threads exit when they are idle
-                            Map<String, Long> threads = newThreadsByPool();
-                            assertThat(threads.remove("lynse-log")).isEqualTo(count);
-                            assertThat(threads.remove("lynse-apply")).isEqualTo(count);
-                            assertThat(threads)
-                                    .containsKeys(
-                                            "lynse-flush",
-                                            "lynse-compute",
-                                            "lynse-scrub",
-                                            "lynse-checksum")
-                                    .allSatisfy(
-                                            (pool, size) ->
-                                                    assertThat(size)
-                                                            .as(pool)
-                                                            .isLessThanOrEqualTo(2));
-                        });
+        await().untilAsserted(() -> { // temporary threads exit when they are idle
+            Map<String, Long> threads = newThreadsByPool();
+            assertThat(threads.remove("lynse-log")).isEqualTo(count);
+            assertThat(threads.remove("lynse-apply")).isEqualTo(count);
+            assertThat(threads)
+                    .containsKeys("lynse-flush", "lynse-compute", "lynse-scrub", "lynse-checksum")
+                    .allSatisfy((pool, size) -> assertThat(size).as(pool).isLessThanOrEqualTo(2));
+        });
     }
 
     /** Searches, flushes, builds a graph, and computes a checksum, a checkpoint and a scrub. */

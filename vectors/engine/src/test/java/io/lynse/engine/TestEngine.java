@@ -116,11 +116,10 @@ public final class TestEngine implements AutoCloseable {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
-                .until(
-                        () -> {
-                            engine.hasRow(other, RowId.of(0));
-                            return engine.health().openCollections().equals(List.of(other));
-                        });
+                .until(() -> {
+                    engine.hasRow(other, RowId.of(0));
+                    return engine.health().openCollections().equals(List.of(other));
+                });
     }
 
     public void reopen() {

@@ -120,12 +120,11 @@ final class AlertJson {
         var texts = new HashMap<String, String>();
         Map<String, @Nullable Object> given = body.objectOrNull(field);
         if (given == null) return texts;
-        given.forEach(
-                (key, value) -> {
-                    if (!(value instanceof String text))
-                        throw LogErrors.validation(field + " must have only strings as values");
-                    texts.put(key, text);
-                });
+        given.forEach((key, value) -> {
+            if (!(value instanceof String text))
+                throw LogErrors.validation(field + " must have only strings as values");
+            texts.put(key, text);
+        });
         return texts;
     }
 

@@ -56,13 +56,8 @@ final class ImportJson {
         json.put(
                 "refused",
                 plan.refusals().stream()
-                        .map(
-                                each ->
-                                        Map.of(
-                                                "message",
-                                                each.message(),
-                                                "skippable",
-                                                each.skippable()))
+                        .map(each ->
+                                Map.of("message", each.message(), "skippable", each.skippable()))
                         .toList());
         json.put("destinations", destinations);
         return json;

@@ -320,14 +320,13 @@ public class HttpApi {
             @Value("${lynse.claim-anchor:${lynse.data-dir:}/node.id}") String claimAnchor) {
         return new ConfiguredStore(
                 settings.location()
-                        .map(
-                                store ->
-                                        new GuardedObjectStore(
-                                                new ClaimedObjectStore(
-                                                                new MeteredObjectStore(
-                                                                        store.open(), registry),
-                                                                Path.of(claimAnchor))
-                                                        .renewEvery(settings.uploadInterval()))),
+                        .map(store ->
+                                new GuardedObjectStore(
+                                        new ClaimedObjectStore(
+                                                        new MeteredObjectStore(
+                                                                store.open(), registry),
+                                                        Path.of(claimAnchor))
+                                                .renewEvery(settings.uploadInterval()))),
                 settings.uploadInterval(),
                 settings.gracePeriod(),
                 settings.cacheSize().toBytes());

@@ -76,11 +76,8 @@ final class ServiceMeters implements MeterBinder {
 
     private static double collections(CatalogOperations catalog) {
         return catalog.listDatabases().stream()
-                .mapToInt(
-                        name ->
-                                catalog.databaseExists(name)
-                                        ? catalog.listCollections(name).size()
-                                        : 0)
+                .mapToInt(name ->
+                        catalog.databaseExists(name) ? catalog.listCollections(name).size() : 0)
                 .sum();
     }
 

@@ -304,10 +304,8 @@ public record KeyScope(
                 else if (names == null) prefixes.add(database.text() + "/");
                 else
                     names.patterns()
-                            .forEach(
-                                    literals ->
-                                            prefixes.add(
-                                                    database.text() + "/" + literals.getFirst()));
+                            .forEach(literals ->
+                                    prefixes.add(database.text() + "/" + literals.getFirst()));
             }
         }
         return prefixes;

@@ -91,16 +91,15 @@ final class BackupJobs implements AutoCloseable {
         }
         if (jobs.size() >= RETAINED_MAX) jobs.remove(finished.getFirst().id);
         var job = new BackupJob();
-        threads.execute(
-                () -> {
-                    boolean audited = access == Access.ADMIN;
-                    if (audited) audit(action, fields, "begun");
-                    BackupReport report = run(work, job);
-                    String outcome = report.error() == null ? "done" : "failed: " + report.error();
-                    if (audited) audit(action, fields, outcome);
-                    job.report = report;
-                    job.finished.countDown();
-                });
+        threads.execute(() -> {
+            boolean audited = access == Access.ADMIN;
+            if (audited) audit(action, fields, "begun");
+            BackupReport report = run(work, job);
+            String outcome = report.error() == null ? "done" : "failed: " + report.error();
+            if (audited) audit(action, fields, outcome);
+            job.report = report;
+            job.finished.countDown();
+        });
         jobs.put(job.id, job);
         return job;
     }

@@ -322,14 +322,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /** Lets the client send further bytes of a request. Any thread may call this method. */
     void acknowledge(Http2Stream stream, int bytes) {
-        runLater(
-                () -> {
-                    try {
-                        if (decoder().flowController().consumeBytes(stream, bytes)) flush(context);
-                    } catch (Http2Exception failed) {
-                        onError(context, true, failed);
-                    }
-                });
+        runLater(() -> {
+            try {
+                if (decoder().flowController().consumeBytes(stream, bytes)) flush(context);
+            } catch (Http2Exception failed) {
+                onError(context, true, failed);
+            }
+        });
     }
 
     /**
@@ -356,11 +355,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
         Future<?> timeout = schedule(() -> reset(stream, Http2Error.CANCEL), limits.ioTimeout());
         var _ =
-                result.addListener(
-                        done -> {
-                            timeout.cancel(false);
-                            onWritten(stream, part, written, done.isSuccess());
-                        });
+                result.addListener(done -> {
+                    timeout.cancel(false);
+                    onWritten(stream, part, written, done.isSuccess());
+                });
     }
 
     /** A response without data and trailers is one header block, which gRPC calls Trailers-Only. */

@@ -205,12 +205,10 @@ public final class GrpcServer implements SmartLifecycle, AutoCloseable {
             var _ =
                     connection
                             .closeFuture()
-                            .addListener(
-                                    _ -> {
-                                        connections.remove(connection);
-                                        if (accepting)
-                                            port.executor().execute(() -> count(port, -1));
-                                    });
+                            .addListener(_ -> {
+                                connections.remove(connection);
+                                if (accepting) port.executor().execute(() -> count(port, -1));
+                            });
         }
 
         private void count(ChannelHandlerContext port, int change) {
@@ -303,12 +301,11 @@ public final class GrpcServer implements SmartLifecycle, AutoCloseable {
             connection.pipeline().fireUserEventTriggered(GrpcConnection.Event.DRAIN);
         Thread.ofVirtual()
                 .name("lynse-grpc-drain")
-                .start(
-                        () -> {
-                            open.forEach(each -> each.closeFuture().awaitUninterruptibly());
-                            calls.close();
-                            onDrained.run();
-                        });
+                .start(() -> {
+                    open.forEach(each -> each.closeFuture().awaitUninterruptibly());
+                    calls.close();
+                    onDrained.run();
+                });
     }
 
     @Override

@@ -66,10 +66,8 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
         List<String> encodings =
                 List.of(header.toLowerCase(Locale.ROOT).split(",")).stream()
                         .map(String::strip)
-                        .filter(
-                                name ->
-                                        ContentCoding.named(name) != null
-                                                || UNSUPPORTED.contains(name))
+                        .filter(name ->
+                                ContentCoding.named(name) != null || UNSUPPORTED.contains(name))
                         .toList();
         if (encodings.isEmpty()) return null;
         if (encodings.equals(List.of("snappy")) && RouteMatch.of(request).has(Trait.SNAPPY_BODY))

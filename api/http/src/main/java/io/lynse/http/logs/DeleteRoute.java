@@ -60,16 +60,15 @@ final class DeleteRoute {
                     "limit and offset cannot restrict delete, which deletes every match. Remove"
                             + " them, and narrow the query.");
         }
-        return gate.runWrite(
-                deadline -> {
-                    if (dryRun || readsMore) {
-                        DeletionOutcome matches = complete(queries.delete(query, null, deadline));
-                        for (String stream : matches.eventsByStream().keySet())
-                            deletable.require(Kind.STREAM, stream);
-                        if (dryRun) return matches;
-                    }
-                    return complete(deleteAudited(streams, query, deadline));
-                });
+        return gate.runWrite(deadline -> {
+            if (dryRun || readsMore) {
+                DeletionOutcome matches = complete(queries.delete(query, null, deadline));
+                for (String stream : matches.eventsByStream().keySet())
+                    deletable.require(Kind.STREAM, stream);
+                if (dryRun) return matches;
+            }
+            return complete(deleteAudited(streams, query, deadline));
+        });
     }
 
     private static DeletionOutcome complete(DeletionOutcome outcome) {

@@ -67,11 +67,9 @@ final class FieldRoutes {
             throw LogErrors.validation(
                     "index must be the name of one index: " + LogParameters.abridged(stream));
         Listing listing =
-                gate.run(
-                        deadline ->
-                                new Listing(
-                                        queries.fields(stream, deadline),
-                                        countEvents(stream, deadline)));
+                gate.run(deadline ->
+                        new Listing(
+                                queries.fields(stream, deadline), countEvents(stream, deadline)));
         LogEnvelope.send(
                 response,
                 Map.of(
@@ -100,13 +98,12 @@ final class FieldRoutes {
                 counts.stream().collect(Collectors.groupingBy(FieldSummary::name));
         if (events == 0) return List.of();
         var fields = new TreeMap<String, Map<String, Object>>();
-        stored.forEach(
-                (name, summaries) -> {
-                    long count = summaries.stream().mapToLong(FieldSummary::count).sum();
-                    Map<String, Object> field = field(name, typeName(summaries), count, events);
-                    buffer.accept(field);
-                    fields.put(name, field);
-                });
+        stored.forEach((name, summaries) -> {
+            long count = summaries.stream().mapToLong(FieldSummary::count).sum();
+            Map<String, Object> field = field(name, typeName(summaries), count, events);
+            buffer.accept(field);
+            fields.put(name, field);
+        });
         fields.put(LogEvent.TIME, field(LogEvent.TIME, "datetime", events, events));
         for (String name :
                 List.of(LogEvent.RAW, LogEvent.INDEX, LogEvent.SOURCE, LogEvent.SOURCE_TYPE)) {
@@ -150,11 +147,10 @@ final class FieldRoutes {
                                 .text());
         var buffer = new RowBuffer(BodyFilter.memory(request), "Lower the limit.");
         // The first row has the totals, and the other rows have the values.
-        gate.run(
-                deadline -> {
-                    queries.run(totals, 0, 1, buffer, deadline);
-                    return queries.run(top, 0, limit, buffer, deadline);
-                });
+        gate.run(deadline -> {
+            queries.run(totals, 0, 1, buffer, deadline);
+            return queries.run(top, 0, limit, buffer, deadline);
+        });
         List<Map<String, Object>> rows = buffer.rows();
         var values = new ArrayList<Map<String, @Nullable Object>>();
         for (Map<String, Object> row : rows.subList(1, rows.size())) {

@@ -91,11 +91,10 @@ public final class LogParameters {
         }
         String violation = Objects.requireNonNull(body).violation(WRITING_QUERY);
         if (violation != null) throw LogErrors.validation(violation);
-        SYNONYMS.forEach(
-                (name, synonym) -> {
-                    if (has(name) && has(synonym))
-                        throw LogErrors.validation(name + " cannot be combined with " + synonym);
-                });
+        SYNONYMS.forEach((name, synonym) -> {
+            if (has(name) && has(synonym))
+                throw LogErrors.validation(name + " cannot be combined with " + synonym);
+        });
     }
 
     /** Reads the parameters from the query string. */

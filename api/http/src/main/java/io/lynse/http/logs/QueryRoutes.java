@@ -98,10 +98,9 @@ final class QueryRoutes {
                 deletion.eventsByStream().entrySet().stream()
                         .skip(offset)
                         .limit(limit)
-                        .map(
-                                each ->
-                                        Map.<String, Object>of(
-                                                "index", each.getKey(), column, each.getValue()))
+                        .map(each ->
+                                Map.<String, Object>of(
+                                        "index", each.getKey(), column, each.getValue()))
                         .toList();
         var outcome =
                 new QueryOutcome(

@@ -90,11 +90,10 @@ final class StatusRoutes {
             index.put("replication_factor", replicationFactor.getAsInt());
             index.put("stored_bytes", storedBytes.get(name));
             current.ruleFor(name)
-                    .ifPresent(
-                            rule -> {
-                                index.put("retention_rule", RetentionStatus.ruleJson(rule));
-                                index.put("raw_bytes", rawBytes.getOrDefault(name, 0L));
-                            });
+                    .ifPresent(rule -> {
+                        index.put("retention_rule", RetentionStatus.ruleJson(rule));
+                        index.put("raw_bytes", rawBytes.getOrDefault(name, 0L));
+                    });
             current.ingestRateFor(name)
                     .ifPresent(rate -> index.put("ingest_bytes_per_second", rate.bytesPerSecond()));
             indexes.add(index);

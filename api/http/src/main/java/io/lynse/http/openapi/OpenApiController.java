@@ -32,14 +32,9 @@ public final class OpenApiController {
             Limits limits,
             boolean requiresKey) {
         document =
-                SingletonSupplier.of(
-                        () ->
-                                OpenApiDocument.build(
-                                                paths(mappings),
-                                                routes.table(),
-                                                limits,
-                                                requiresKey)
-                                        .toString());
+                SingletonSupplier.of(() ->
+                        OpenApiDocument.build(paths(mappings), routes.table(), limits, requiresKey)
+                                .toString());
     }
 
     @GetMapping("/openapi.json")

@@ -142,10 +142,8 @@ public final class ClusterMeter {
                     .forEach((name, size) -> bytes.put(new StoredItem.Definition(name), size));
         } catch (RuntimeException failed) {
             logFailure(StoredItem.Definition.class, failed);
-            return Measurement.failed(
-                    item ->
-                            item instanceof StoredItem.Definition
-                                    || item instanceof StoredItem.Database);
+            return Measurement.failed(item ->
+                    item instanceof StoredItem.Definition || item instanceof StoredItem.Database);
         }
         return new Measurement(bytes, _ -> false, true);
     }

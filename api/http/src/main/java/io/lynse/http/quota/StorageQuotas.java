@@ -281,10 +281,8 @@ public final class StorageQuotas {
     private StorageLedger.Decision reserve(Map<StoredItem, Long> write, List<Allowance> all) {
         List<Allowance> allowances =
                 all.stream()
-                        .filter(
-                                each ->
-                                        write.keySet().stream()
-                                                .anyMatch(item -> item.isIn(each.scope())))
+                        .filter(each ->
+                                write.keySet().stream().anyMatch(item -> item.isIn(each.scope())))
                         .toList();
         if (allowances.isEmpty())
             return new StorageLedger.Decision(Map.of(), null, Map.of(), false);

@@ -32,14 +32,13 @@ final class StreamMeter {
         var isComplete = new AtomicBoolean(true);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (QueryShard group : groups) {
-                threads.execute(
-                        () -> {
-                            List<StreamSummary> streams = update(group, deadline);
-                            if (streams != null) anyResponded.set(true);
-                            if (streams == null
-                                    || streams.stream().anyMatch(StreamMeter::lacksBufferedBytes))
-                                isComplete.set(false);
-                        });
+                threads.execute(() -> {
+                    List<StreamSummary> streams = update(group, deadline);
+                    if (streams != null) anyResponded.set(true);
+                    if (streams == null
+                            || streams.stream().anyMatch(StreamMeter::lacksBufferedBytes))
+                        isComplete.set(false);
+                });
             }
         }
         // The ledger then keeps counting the admitted writes.
@@ -48,9 +47,8 @@ final class StreamMeter {
         for (QueryShard group : groups) {
             bytesByGroup
                     .getOrDefault(group.name(), Map.of())
-                    .forEach(
-                            (stream, size) ->
-                                    bytes.merge(new StoredItem.Events(stream), size, Long::sum));
+                    .forEach((stream, size) ->
+                            bytes.merge(new StoredItem.Events(stream), size, Long::sum));
         }
         return new Measurement(bytes, _ -> false, isComplete.get());
     }

@@ -167,11 +167,9 @@ final class CollectionController {
         Envelope envelope = Envelope.of(name);
         if (setsExpiry) {
             ExpiryRule.of(change.applyTo(CollectionProperties.of(current)).values())
-                    .ifPresent(
-                            rule ->
-                                    envelope.with(
-                                            "expiring_rows",
-                                            countExpired(name, rule, memory, deadline)));
+                    .ifPresent(rule ->
+                            envelope.with(
+                                    "expiring_rows", countExpired(name, rule, memory, deadline)));
         }
         if (!properties.isEmpty()) setProperties(name, change, deadline);
         if (autoCompact != null) setAutoCompact(name, autoCompact, deadline);
@@ -221,18 +219,17 @@ final class CollectionController {
         Map<String, @Nullable Object> given = body.objectOrNull("properties");
         if (given == null) given = Map.of();
         var properties = new TreeMap<String, String>();
-        given.forEach(
-                (key, value) -> {
-                    if (!(value instanceof String text))
-                        throw RouteContext.invalid(
-                                "properties", "the value of a property must be a string");
-                    if (key.startsWith(RemovedVectors.PROPERTY_PREFIX))
-                        throw RouteContext.invalid(
-                                "properties",
-                                "the properties lynse.removed.* are reserved; use"
-                                        + " /remove_vector_field");
-                    properties.put(key, text);
-                });
+        given.forEach((key, value) -> {
+            if (!(value instanceof String text))
+                throw RouteContext.invalid(
+                        "properties", "the value of a property must be a string");
+            if (key.startsWith(RemovedVectors.PROPERTY_PREFIX))
+                throw RouteContext.invalid(
+                        "properties",
+                        "the properties lynse.removed.* are reserved; use"
+                                + " /remove_vector_field");
+            properties.put(key, text);
+        });
         for (String option : CollectionOptions.NAMES) {
             if (body.has(option)) properties.put(option, body.text(option));
         }
@@ -435,17 +432,16 @@ final class CollectionController {
         if (path.path() != null) return envelope;
         var shards = new ArrayList<Map<String, Object>>();
         path.groups()
-                .forEach(
-                        group ->
-                                shards.add(
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "group",
-                                                        group.group(),
-                                                        "uri",
-                                                        group.uri(),
-                                                        "collection_path",
-                                                        group.path()))));
+                .forEach(group ->
+                        shards.add(
+                                new TreeMap<>(
+                                        Map.of(
+                                                "group",
+                                                group.group(),
+                                                "uri",
+                                                group.uri(),
+                                                "collection_path",
+                                                group.path()))));
         return envelope.with("shards", shards);
     }
 }

@@ -153,10 +153,8 @@ public final class ReadOptions {
         ReadContext.Coverage coverage = readContext.coverage();
         var missing = new ArrayList<Object>();
         coverage.missing()
-                .forEach(
-                        (group, reason) ->
-                                missing.add(
-                                        new TreeMap<>(Map.of("group", group, "reason", reason))));
+                .forEach((group, reason) ->
+                        missing.add(new TreeMap<>(Map.of("group", group, "reason", reason))));
         return new TreeMap<>(
                 Map.of(
                         "partial",

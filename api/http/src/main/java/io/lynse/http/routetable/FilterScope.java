@@ -22,11 +22,10 @@ public final class FilterScope {
             throws IOException, ServletException {
         try {
             ScopedValue.where(key, value)
-                    .call(
-                            () -> {
-                                chain.doFilter(request, response);
-                                return true;
-                            });
+                    .call(() -> {
+                        chain.doFilter(request, response);
+                        return true;
+                    });
         } catch (IOException | ServletException | RuntimeException declared) {
             throw declared;
         } catch (Exception undeclared) {

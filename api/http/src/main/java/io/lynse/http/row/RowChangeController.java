@@ -226,10 +226,9 @@ final class RowChangeController {
         List<ChangeStep> affected =
                 steps.stream()
                         .filter(step -> !vectors.get(step.position()).removeMain())
-                        .filter(
-                                step ->
-                                        step.fields().stream()
-                                                .anyMatch(each -> TextVectors.affects(each, field)))
+                        .filter(step ->
+                                step.fields().stream()
+                                        .anyMatch(each -> TextVectors.affects(each, field)))
                         .toList();
         if (affected.isEmpty()) return false;
         Vectors embedded = textVectors.ofSteps(name, affected, memory, deadline);

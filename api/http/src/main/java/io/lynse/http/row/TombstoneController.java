@@ -120,14 +120,13 @@ final class TombstoneController {
         return Envelope.of(name)
                 .with(
                         "ids",
-                        ResponseLimit.check(
-                                        () ->
-                                                reads.read(
-                                                        name,
-                                                        new RowSelection.Deleted(),
-                                                        false,
-                                                        false,
-                                                        call))
+                        ResponseLimit.check(() ->
+                                        reads.read(
+                                                name,
+                                                new RowSelection.Deleted(),
+                                                false,
+                                                false,
+                                                call))
                                 .ids());
     }
 

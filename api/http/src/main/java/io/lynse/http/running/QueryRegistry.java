@@ -94,11 +94,10 @@ public final class QueryRegistry implements AutoCloseable {
                 register(owner, null, KeyQuota.NONE, Revocation.NEVER, "", origin, () -> false);
         try {
             return ScopedValue.where(RunningQuery.CURRENT, query)
-                    .call(
-                            () -> {
-                                RunningQuery.describe(QueryDetails.ofText(text));
-                                return work.apply(query.control());
-                            });
+                    .call(() -> {
+                        RunningQuery.describe(QueryDetails.ofText(text));
+                        return work.apply(query.control());
+                    });
         } finally {
             query.release();
         }

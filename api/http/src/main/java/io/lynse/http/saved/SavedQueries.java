@@ -186,13 +186,12 @@ public final class SavedQueries {
         return queries.stream()
                 .filter(query -> id.equals(query.get(ID)) && isVisible(query))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new HttpRejection(
-                                        404,
-                                        LogErrorCodes.NOT_FOUND,
-                                        "no saved query has this id; GET /api/v1/queries lists the"
-                                                + " ids"));
+                .orElseThrow(() ->
+                        new HttpRejection(
+                                404,
+                                LogErrorCodes.NOT_FOUND,
+                                "no saved query has this id; GET /api/v1/queries lists the"
+                                        + " ids"));
     }
 
     private static Map<?, ?> query(

@@ -233,12 +233,11 @@ record ScopedCatalog(CatalogOperations all, StorageQuotas quotas) implements Cat
         scope().require(KeyScope.Kind.DATABASE, database);
         var visible = new TreeMap<String, String>();
         all.listAliases(database)
-                .forEach(
-                        (alias, collection) -> {
-                            if (scope().allows(new CollectionName(database, alias))
-                                    && scope().allows(new CollectionName(database, collection)))
-                                visible.put(alias, collection);
-                        });
+                .forEach((alias, collection) -> {
+                    if (scope().allows(new CollectionName(database, alias))
+                            && scope().allows(new CollectionName(database, collection)))
+                        visible.put(alias, collection);
+                });
         return visible;
     }
 
@@ -256,14 +255,13 @@ record ScopedCatalog(CatalogOperations all, StorageQuotas quotas) implements Cat
         var growth = new HashMap<CollectionName, Long>();
         if (DefinitionSizes.ofNames(after.keySet()) <= DefinitionSizes.ofNames(before.keySet()))
             return growth;
-        after.forEach(
-                (alias, collection) -> {
-                    if (!before.containsKey(alias))
-                        growth.merge(
-                                new CollectionName(change.database(), collection),
-                                DefinitionSizes.ofName(alias),
-                                Long::sum);
-                });
+        after.forEach((alias, collection) -> {
+            if (!before.containsKey(alias))
+                growth.merge(
+                        new CollectionName(change.database(), collection),
+                        DefinitionSizes.ofName(alias),
+                        Long::sum);
+        });
         return growth;
     }
 

@@ -60,12 +60,9 @@ final class SnapshotCalls {
 
     static SnapshotFileName name(String text) {
         return SnapshotFileName.parse(text)
-                .orElseThrow(
-                        () ->
-                                new HttpRejection(
-                                        400,
-                                        ErrorCodes.INVALID_ARGUMENT,
-                                        "name: not a snapshot's name"));
+                .orElseThrow(() ->
+                        new HttpRejection(
+                                400, ErrorCodes.INVALID_ARGUMENT, "name: not a snapshot's name"));
     }
 
     /** Returns whether the other process runs a release without snapshot files. */

@@ -144,11 +144,9 @@ public final class SnapshotFiles {
     void restoreHere(CollectionName target, CollectionName source, SnapshotFileName name) {
         Found found =
                 find(source, name)
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                new LynseError.NotFound(
-                                                        "snapshot", name.toString())));
+                        .orElseThrow(() ->
+                                new LynseException(
+                                        new LynseError.NotFound("snapshot", name.toString())));
         if (found.store instanceof LocalSnapshotFiles) {
             local.restore(target, source, name);
             return;

@@ -119,11 +119,8 @@ final class ListenerFirstEndpoint extends NioEndpoint {
                         .map(NioSocketWrapper.class::cast)
                         // A request that waits for a thread has no read interest.
                         .filter(each -> each.interestOpsHas(SelectionKey.OP_READ))
-                        .map(
-                                each ->
-                                        new Idle(
-                                                each,
-                                                Math.max(each.getLastRead(), each.getLastWrite())))
+                        .map(each ->
+                                new Idle(each, Math.max(each.getLastRead(), each.getLastWrite())))
                         .filter(idle -> idle.sinceMillis() <= latest)
                         .sorted(Comparator.comparingLong(Idle::sinceMillis))
                         .toList();

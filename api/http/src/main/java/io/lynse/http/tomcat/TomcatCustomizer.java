@@ -63,19 +63,17 @@ public final class TomcatCustomizer
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
         factory.setProtocol(ApiProtocol.class.getName());
-        factory.addConnectorCustomizers(
-                connector ->
-                        ((ApiProtocol) connector.getProtocolHandler())
-                                .configure(queryBudget, drainTimeout));
+        factory.addConnectorCustomizers(connector ->
+                ((ApiProtocol) connector.getProtocolHandler())
+                        .configure(queryBudget, drainTimeout));
         // Connector customizers run after every additional connector has been added.
-        factory.addConnectorCustomizers(
-                main ->
-                        grpc.limitConnections(
-                                limitConnections(
-                                        main,
-                                        factory.getAdditionalConnectors(),
-                                        grpc.listeners().size(),
-                                        ConnectionLimits.ofThisProcess())));
+        factory.addConnectorCustomizers(main ->
+                grpc.limitConnections(
+                        limitConnections(
+                                main,
+                                factory.getAdditionalConnectors(),
+                                grpc.listeners().size(),
+                                ConnectionLimits.ofThisProcess())));
         factory.addEngineValves(new DrainValve());
         factory.addContextCustomizers(
                 context -> replaceErrorValve((StandardHost) context.getParent()));

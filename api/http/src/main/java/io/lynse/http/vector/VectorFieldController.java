@@ -126,9 +126,8 @@ final class VectorFieldController {
         var named = new TreeMap<String, Object>();
         parameters
                 .values()
-                .forEach(
-                        (parameter, value) ->
-                                named.put(parameter.text(), parameter.isFlag() ? true : value));
+                .forEach((parameter, value) ->
+                        named.put(parameter.text(), parameter.isFlag() ? true : value));
         field.put("params", named);
     }
 

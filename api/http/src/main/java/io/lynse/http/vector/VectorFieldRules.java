@@ -71,14 +71,13 @@ final class VectorFieldRules {
         if (metricName == null) return modeText == null ? IndexMode.DEFAULT : mode(modeText);
         Metric metric =
                 Metric.named(metricName)
-                        .orElseThrow(
-                                () ->
-                                        RouteContext.invalid(
-                                                "metric",
-                                                "Invalid argument: unsupported vector field metric"
-                                                        + " '"
-                                                        + metricName
-                                                        + "'"));
+                        .orElseThrow(() ->
+                                RouteContext.invalid(
+                                        "metric",
+                                        "Invalid argument: unsupported vector field metric"
+                                                + " '"
+                                                + metricName
+                                                + "'"));
         if (modeText == null) return IndexMode.flat(metric);
         IndexMode mode = mode(modeText);
         if (mode.metric() != metric) {

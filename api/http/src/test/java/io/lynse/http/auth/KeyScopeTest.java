@@ -126,12 +126,11 @@ class KeyScopeTest {
 
         assertThat(delegation).doesNotContain(" ");
         ScopedValue.where(Caller.CURRENT, TestKeys.caller(KeyGrant.PROCESS_KEY, "::1"))
-                .run(
-                        () -> {
-                            Caller.actFor(delegation);
-                            assertThat(Caller.scope()).isEqualTo(scope(grant));
-                            assertThat(Caller.has(Access.ADMIN)).isFalse();
-                        });
+                .run(() -> {
+                    Caller.actFor(delegation);
+                    assertThat(Caller.scope()).isEqualTo(scope(grant));
+                    assertThat(Caller.has(Access.ADMIN)).isFalse();
+                });
     }
 
     @Test

@@ -97,11 +97,10 @@ class ScopedBackendTest {
                 new KeyGrant(
                         Permission.of(Set.of(Access.ADMIN), new Allowance("key", scope, quota)));
         return ScopedValue.where(Caller.CURRENT, TestKeys.caller(grant, "test"))
-                .call(
-                        () ->
-                                ScopedLogBackend.forCaller(
-                                        stub(LogBackend.class, TARGET),
-                                        quotasOf(new InMemoryDatabases(false).backend())));
+                .call(() ->
+                        ScopedLogBackend.forCaller(
+                                stub(LogBackend.class, TARGET),
+                                quotasOf(new InMemoryDatabases(false).backend())));
     }
 
     /** Returns an object whose methods all have the given result. */

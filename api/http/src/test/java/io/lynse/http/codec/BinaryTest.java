@@ -115,24 +115,19 @@ class BinaryTest {
 
     @Test
     void rejectsBodyOfWrongLength() {
-        assertThatThrownBy(
-                        () ->
-                                BinaryRequest.vectors(
-                                        bytes("0000803F"), "dim", 1, 2, ElementType.FLOAT32))
+        assertThatThrownBy(() ->
+                        BinaryRequest.vectors(bytes("0000803F"), "dim", 1, 2, ElementType.FLOAT32))
                 .hasMessage("Expected 8 bytes, got 4");
-        assertThatThrownBy(
-                        () ->
-                                BinaryRequest.vectors(
-                                        bytes(VECTORS), "dim", 1, 2, ElementType.FLOAT32))
+        assertThatThrownBy(() ->
+                        BinaryRequest.vectors(bytes(VECTORS), "dim", 1, 2, ElementType.FLOAT32))
                 .hasMessage("Expected 8 bytes, got 16");
-        assertThatThrownBy(
-                        () ->
-                                BinaryRequest.vectors(
-                                        bytes(VECTORS),
-                                        "n_vectors",
-                                        Integer.MAX_VALUE,
-                                        Integer.MAX_VALUE,
-                                        ElementType.FLOAT32))
+        assertThatThrownBy(() ->
+                        BinaryRequest.vectors(
+                                bytes(VECTORS),
+                                "n_vectors",
+                                Integer.MAX_VALUE,
+                                Integer.MAX_VALUE,
+                                ElementType.FLOAT32))
                 .isInstanceOf(LynseException.class);
     }
 

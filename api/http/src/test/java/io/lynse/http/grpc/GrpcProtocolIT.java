@@ -338,11 +338,10 @@ class GrpcProtocolIT {
             out.write(frame(RESET, 0, 1, new byte[] {0, 0, 0, 8}));
 
             assertThatIOException()
-                    .isThrownBy(
-                            () -> {
-                                // The replies exceed the largest buffers of a socket.
-                                for (int i = 0; i < 3000; i++) batch.writeTo(out);
-                            });
+                    .isThrownBy(() -> {
+                        // The replies exceed the largest buffers of a socket.
+                        for (int i = 0; i < 3000; i++) batch.writeTo(out);
+                    });
         }
         assertThat(echo(7).get().getValue()).isEqualTo(7);
     }

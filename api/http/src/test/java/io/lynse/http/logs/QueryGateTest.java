@@ -49,10 +49,8 @@ class QueryGateTest {
         int admitted = 2 + QueryGate.QUEUED_MAX;
         for (int i = 0; i <= admitted; i++) {
             var _ =
-                    burst.submit(
-                            () ->
-                                    TestQueries.runAs(
-                                            "key", () -> gate.runQueued(_ -> result.join())));
+                    burst.submit(() ->
+                            TestQueries.runAs("key", () -> gate.runQueued(_ -> result.join())));
         }
 
         Future<String> excess = burst.take();

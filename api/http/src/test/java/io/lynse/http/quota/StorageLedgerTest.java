@@ -51,11 +51,10 @@ class StorageLedgerTest {
     @Test
     void aWriteThatOverlapsAMeasurementStillCountsAfterIt() {
         StorageLedger.Decision running = reserve(ROWS, 30);
-        ledger.update(
-                () -> {
-                    ledger.settle(running.reserved(), true);
-                    return new Measurement(Map.of(ROWS, 5L), _ -> false, true);
-                });
+        ledger.update(() -> {
+            ledger.settle(running.reserved(), true);
+            return new Measurement(Map.of(ROWS, 5L), _ -> false, true);
+        });
         assertThat(usedBytes()).isEqualTo(35);
 
         measure(Map.of(ROWS, 20L));

@@ -24,12 +24,11 @@ class StreamMeterTest {
 
     private volatile Map<String, Long> bytesByAvailableGroup = Map.of();
     private final StreamMeter meter =
-            new StreamMeter(
-                    (group, _) -> {
-                        Long bytes = bytesByAvailableGroup.get(group.name());
-                        if (bytes == null) throw new IllegalStateException("down");
-                        return List.of(new StreamSummary("s", 1, 0, 0, bytes, 1, 1, 0, 0, 0, 0));
-                    });
+            new StreamMeter((group, _) -> {
+                Long bytes = bytesByAvailableGroup.get(group.name());
+                if (bytes == null) throw new IllegalStateException("down");
+                return List.of(new StreamSummary("s", 1, 0, 0, bytes, 1, 1, 0, 0, 0, 0));
+            });
 
     @Test
     void anUnavailableGroupKeepsItsSizeWhileTheOthersChange() {

@@ -35,11 +35,9 @@ class FastPathRoutesTest {
 
         assertThat(routes)
                 .isNotEmpty()
-                .allSatisfy(
-                        route ->
-                                assertThat(route.traits())
-                                        .containsAnyOf(
-                                                Trait.COUNTS_AS_WRITE, Trait.COUNTS_AS_SEARCH)
-                                        .doesNotContain(Trait.LEADER_ONLY, Trait.EVERY_NODE));
+                .allSatisfy(route ->
+                        assertThat(route.traits())
+                                .containsAnyOf(Trait.COUNTS_AS_WRITE, Trait.COUNTS_AS_SEARCH)
+                                .doesNotContain(Trait.LEADER_ONLY, Trait.EVERY_NODE));
     }
 }

@@ -42,9 +42,8 @@ public final class DeclaredRoutes {
         var scanner = new ClassPathScanningCandidateComponentProvider(false);
         scanner.addIncludeFilter(new AnnotationTypeFilter(Controller.class));
         return scanner.findCandidateComponents(basePackage).stream()
-                .filter(
-                        controller ->
-                                !String.valueOf(controller.getBeanClassName()).contains("Test$"))
+                .filter(controller ->
+                        !String.valueOf(controller.getBeanClassName()).contains("Test$"))
                 .toList();
     }
 }

@@ -41,13 +41,12 @@ public final class Aliases {
         if (!backend.catalog().databaseExists(call.database())) return response.build();
         backend.catalog()
                 .listAliases(call.database())
-                .forEach(
-                        (alias, collection) -> {
-                            if (ofCollection.test(collection))
-                                response.addAliasesBuilder()
-                                        .setAliasName(alias)
-                                        .setCollectionName(collection);
-                        });
+                .forEach((alias, collection) -> {
+                    if (ofCollection.test(collection))
+                        response.addAliasesBuilder()
+                                .setAliasName(alias)
+                                .setCollectionName(collection);
+                });
         return response.build();
     }
 

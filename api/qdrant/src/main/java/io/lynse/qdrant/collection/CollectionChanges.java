@@ -109,23 +109,18 @@ public final class CollectionChanges {
                 vectors.hasParams()
                         ? Map.of("", vectors.getParams())
                         : vectors.getParamsMap().getMapMap();
-        diffs.forEach(
-                (name, diff) ->
-                        changed.put(
-                                Settings.DENSE + name,
-                                Settings.encode(
-                                        Configs.updated(existing(settings.dense(), name), diff))));
+        diffs.forEach((name, diff) ->
+                changed.put(
+                        Settings.DENSE + name,
+                        Settings.encode(Configs.updated(existing(settings.dense(), name), diff))));
         request.getSparseVectorsConfig()
                 .getMapMap()
-                .forEach(
-                        (name, diff) ->
-                                changed.put(
-                                        Settings.SPARSE + settings.sparseField(name),
-                                        Settings.encode(
-                                                Configs.updated(
-                                                        name,
-                                                        existing(settings.sparse(), name),
-                                                        diff))));
+                .forEach((name, diff) ->
+                        changed.put(
+                                Settings.SPARSE + settings.sparseField(name),
+                                Settings.encode(
+                                        Configs.updated(
+                                                name, existing(settings.sparse(), name), diff))));
         backend.catalog().updateProperties(schema.name(), changed, List.of(), call.deadline());
         context.audit("update_collection", schema.name());
         // The indexes depend only on the request and the stored settings, so a retry completes
@@ -142,21 +137,16 @@ public final class CollectionChanges {
         Settings settings = settings(schema);
         int formatLevel = backend.catalog().enabledFormatLevel();
         settings.dense()
-                .forEach(
-                        (name, params) -> {
-                            if (!(schema.vectors().get(name) instanceof VectorSpace.Dense dense))
-                                return;
-                            var diff =
-                                    diffs.getOrDefault(name, VectorParamsDiff.getDefaultInstance());
-                            var named = DenseIndex.namedBy(request, diff, params);
-                            changeIndex(
-                                    schema.name(),
-                                    dense,
-                                    index ->
-                                            index.updated(
-                                                    named, settings.config(), params, formatLevel),
-                                    call);
-                        });
+                .forEach((name, params) -> {
+                    if (!(schema.vectors().get(name) instanceof VectorSpace.Dense dense)) return;
+                    var diff = diffs.getOrDefault(name, VectorParamsDiff.getDefaultInstance());
+                    var named = DenseIndex.namedBy(request, diff, params);
+                    changeIndex(
+                            schema.name(),
+                            dense,
+                            index -> index.updated(named, settings.config(), params, formatLevel),
+                            call);
+                });
     }
 
     private void changeIndex(

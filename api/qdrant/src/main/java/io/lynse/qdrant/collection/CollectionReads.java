@@ -51,10 +51,8 @@ public final class CollectionReads {
         if (backend.catalog().databaseExists(call.database())) {
             backend.catalog()
                     .listCollections(call.database())
-                    .forEach(
-                            each ->
-                                    response.addCollectionsBuilder()
-                                            .setName(each.name().collection()));
+                    .forEach(each ->
+                            response.addCollectionsBuilder().setName(each.name().collection()));
         }
         return response.build();
     }
@@ -86,13 +84,11 @@ public final class CollectionReads {
         info.addAllWarnings(ConfigWarnings.of(info.getConfig()));
         boolean counts = !progress.lacksFieldIndexes() || points <= SCANNED_POINTS_MAX;
         schema.payloadIndexes()
-                .forEach(
-                        (path, index) -> {
-                            Condition hasValue = PayloadIndexes.hasValue(path, index.getDataType());
-                            long indexed = counts ? count(schema, hasValue, call) : 0;
-                            info.putPayloadSchema(
-                                    path, index.toBuilder().setPoints(indexed).build());
-                        });
+                .forEach((path, index) -> {
+                    Condition hasValue = PayloadIndexes.hasValue(path, index.getDataType());
+                    long indexed = counts ? count(schema, hasValue, call) : 0;
+                    info.putPayloadSchema(path, index.toBuilder().setPoints(indexed).build());
+                });
         return GetCollectionInfoResponse.newBuilder().setResult(info).build();
     }
 

@@ -22,19 +22,16 @@ final class ConfigWarnings {
                         ? Map.of("", vectors.getParams())
                         : new TreeMap<>(vectors.getParamsMap().getMapMap());
         var warnings = new ArrayList<CollectionWarning>();
-        byName.forEach(
-                (name, vector) -> {
-                    HnswConfigDiff hnsw =
-                            config.getHnswConfig().toBuilder()
-                                    .mergeFrom(vector.getHnswConfig())
-                                    .build();
-                    if (!hnsw.getInlineStorage()) return;
-                    if (vector.hasMultivectorConfig()) {
-                        warnings.add(inlineStorage(name, "is a multivector"));
-                    } else if (!vector.hasQuantizationConfig() && !config.hasQuantizationConfig()) {
-                        warnings.add(inlineStorage(name, "has no quantization"));
-                    }
-                });
+        byName.forEach((name, vector) -> {
+            HnswConfigDiff hnsw =
+                    config.getHnswConfig().toBuilder().mergeFrom(vector.getHnswConfig()).build();
+            if (!hnsw.getInlineStorage()) return;
+            if (vector.hasMultivectorConfig()) {
+                warnings.add(inlineStorage(name, "is a multivector"));
+            } else if (!vector.hasQuantizationConfig() && !config.hasQuantizationConfig()) {
+                warnings.add(inlineStorage(name, "has no quantization"));
+            }
+        });
         return warnings;
     }
 

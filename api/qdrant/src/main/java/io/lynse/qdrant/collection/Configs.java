@@ -107,11 +107,10 @@ final class Configs {
                     StrictModeSettings.merged(
                             before.getStrictModeConfig(), request.getStrictModeConfig()));
         request.getMetadataMap()
-                .forEach(
-                        (key, value) -> {
-                            if (value.hasNullValue()) config.removeMetadata(key);
-                            else config.putMetadata(key, value);
-                        });
+                .forEach((key, value) -> {
+                    if (value.hasNullValue()) config.removeMetadata(key);
+                    else config.putMetadata(key, value);
+                });
         return checked(config.build());
     }
 

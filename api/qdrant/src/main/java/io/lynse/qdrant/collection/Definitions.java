@@ -57,21 +57,19 @@ final class Definitions {
         properties.put(Settings.CONFIG, Settings.encode(config));
         String main = mainVector(dense);
         var fields = new ArrayList<VectorField>();
-        dense.forEach(
-                (name, params) -> {
-                    checkDense(name, params);
-                    properties.put(Settings.DENSE + name, Settings.encode(params));
-                    if (name.equals(main)) properties.put(Settings.MAIN, name);
-                    else fields.add(field(Settings.fieldOf(name), params, config, formatLevel));
-                });
+        dense.forEach((name, params) -> {
+            checkDense(name, params);
+            properties.put(Settings.DENSE + name, Settings.encode(params));
+            if (name.equals(main)) properties.put(Settings.MAIN, name);
+            else fields.add(field(Settings.fieldOf(name), params, config, formatLevel));
+        });
         request.getSparseVectorsConfig()
                 .getMapMap()
-                .forEach(
-                        (name, params) -> {
-                            checkSparse(name, params);
-                            if (dense.containsKey(name)) throw duplicateName(name);
-                            properties.put(Settings.SPARSE + name, Settings.encode(params));
-                        });
+                .forEach((name, params) -> {
+                    checkSparse(name, params);
+                    if (dense.containsKey(name)) throw duplicateName(name);
+                    properties.put(Settings.SPARSE + name, Settings.encode(params));
+                });
         VectorParams params = main == null ? null : dense.get(main);
         if (params == null) {
             // Every row has a slot for the main vector, so it is made as small as possible.

@@ -87,11 +87,10 @@ record DenseIndex(IndexMode mode, IndexParameters parameters) {
         graphParameters(config, params)
                 .supportedAt(formatLevel)
                 .values()
-                .forEach(
-                        (parameter, value) -> {
-                            if (named.contains(parameter) && parameter.appliesTo(mode.family()))
-                                values.put(parameter, value);
-                        });
+                .forEach((parameter, value) -> {
+                    if (named.contains(parameter) && parameter.appliesTo(mode.family()))
+                        values.put(parameter, value);
+                });
         return new DenseIndex(mode, new IndexParameters(values));
     }
 

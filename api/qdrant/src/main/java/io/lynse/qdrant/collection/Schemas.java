@@ -157,31 +157,29 @@ public final class Schemas {
                 .forEach(field -> fields.put(field.name(), field));
         var vectors = new HashMap<String, VectorSpace>();
         settings.dense()
-                .forEach(
-                        (vector, params) -> {
-                            VectorField field = fields.get(settings.denseField(vector));
-                            if (vector.equals(settings.main())) {
-                                vectors.put(
+                .forEach((vector, params) -> {
+                    VectorField field = fields.get(settings.denseField(vector));
+                    if (vector.equals(settings.main())) {
+                        vectors.put(
+                                vector,
+                                new VectorSpace.Dense(
                                         vector,
-                                        new VectorSpace.Dense(
-                                                vector,
-                                                null,
-                                                info.dimension(),
-                                                distance(info.metric()),
-                                                params.getDatatype()));
-                            } else if (field != null) {
-                                vectors.put(vector, space(vector, field, params.getDatatype()));
-                            }
-                        });
+                                        null,
+                                        info.dimension(),
+                                        distance(info.metric()),
+                                        params.getDatatype()));
+                    } else if (field != null) {
+                        vectors.put(vector, space(vector, field, params.getDatatype()));
+                    }
+                });
         settings.sparse()
-                .forEach(
-                        (vector, params) ->
-                                vectors.put(
+                .forEach((vector, params) ->
+                        vectors.put(
+                                vector,
+                                new VectorSpace.Sparse(
                                         vector,
-                                        new VectorSpace.Sparse(
-                                                vector,
-                                                settings.sparseField(vector),
-                                                params.getModifier() == Modifier.Idf)));
+                                        settings.sparseField(vector),
+                                        params.getModifier() == Modifier.Idf)));
         return new Schema(name, info.dimension(), vectors, settings.payloadIndexes(), false);
     }
 

@@ -73,10 +73,9 @@ record Settings(SortedMap<String, String> properties) {
         RemovedVectors removed = removed();
         var byName = new TreeMap<String, SparseVectorParams>();
         all(SPARSE, SparseVectorParams.parser())
-                .forEach(
-                        (field, params) -> {
-                            if (!removed.hasSparse(field)) byName.put(sparseName(field), params);
-                        });
+                .forEach((field, params) -> {
+                    if (!removed.hasSparse(field)) byName.put(sparseName(field), params);
+                });
         return byName;
     }
 
@@ -127,11 +126,10 @@ record Settings(SortedMap<String, String> properties) {
 
     private <T extends Message> SortedMap<String, T> all(String prefix, Parser<T> parser) {
         var values = new TreeMap<String, T>();
-        properties.forEach(
-                (key, value) -> {
-                    if (key.startsWith(prefix))
-                        values.put(key.substring(prefix.length()), decode(parser, key, value));
-                });
+        properties.forEach((key, value) -> {
+            if (key.startsWith(prefix))
+                values.put(key.substring(prefix.length()), decode(parser, key, value));
+        });
         return values;
     }
 

@@ -97,20 +97,18 @@ public final class StrictModeSettings {
                     FIELD + "search_max_oversampling", "must be a finite number");
         limits.getSparseConfig()
                 .getSparseConfigMap()
-                .forEach(
-                        (name, sparse) ->
-                                requirePositive(
-                                        "sparse_config." + name + ".max_length",
-                                        sparse.hasMaxLength(),
-                                        sparse.getMaxLength()));
+                .forEach((name, sparse) ->
+                        requirePositive(
+                                "sparse_config." + name + ".max_length",
+                                sparse.hasMaxLength(),
+                                sparse.getMaxLength()));
         limits.getMultivectorConfig()
                 .getMultivectorConfigMap()
-                .forEach(
-                        (name, multi) ->
-                                requirePositive(
-                                        "multivector_config." + name + ".max_vectors",
-                                        multi.hasMaxVectors(),
-                                        multi.getMaxVectors()));
+                .forEach((name, multi) ->
+                        requirePositive(
+                                "multivector_config." + name + ".max_vectors",
+                                multi.hasMaxVectors(),
+                                multi.getMaxVectors()));
     }
 
     private static void requirePositive(String field, boolean isSet, long value) {

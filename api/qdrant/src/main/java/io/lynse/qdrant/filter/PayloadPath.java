@@ -41,10 +41,9 @@ public final class PayloadPath {
     public static @Nullable PayloadSchemaInfo index(
             Schema schema, String path, PayloadSchemaType type) {
         return schema.payloadIndexes().entrySet().stream()
-                .filter(
-                        index ->
-                                index.getValue().getDataType() == type
-                                        && normalize("field_name", index.getKey()).equals(path))
+                .filter(index ->
+                        index.getValue().getDataType() == type
+                                && normalize("field_name", index.getKey()).equals(path))
                 .min(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
                 .orElse(null);

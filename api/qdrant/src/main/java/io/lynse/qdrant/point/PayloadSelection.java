@@ -70,11 +70,10 @@ record PayloadSelection(Node root, boolean includes) {
 
     private Map<?, ?> selectKeys(Map<?, ?> object, Node position) {
         var kept = new LinkedHashMap<Object, @Nullable Object>();
-        object.forEach(
-                (key, value) -> {
-                    Node next = position.children.get(new KeyPath.Key((String) key));
-                    if (keeps(next)) kept.put(key, select(value, next));
-                });
+        object.forEach((key, value) -> {
+            Node next = position.children.get(new KeyPath.Key((String) key));
+            if (keeps(next)) kept.put(key, select(value, next));
+        });
         return kept;
     }
 

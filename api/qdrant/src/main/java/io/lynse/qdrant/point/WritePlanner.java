@@ -191,13 +191,12 @@ final class WritePlanner {
         KeyPath at = key == null ? KeyPath.ROOT : PayloadPath.parse("key", key);
         var changes = new ArrayList<FieldChange>();
         changes.add(new FieldChange.Set(at, JsonValues.toFields(payload)));
-        payload.forEach(
-                (name, value) -> {
-                    if (JsonValues.toJava(value) != null) return;
-                    var path = new ArrayList<>(at.segments());
-                    path.add(new KeyPath.Key(name));
-                    changes.add(new FieldChange.Remove(new KeyPath(path)));
-                });
+        payload.forEach((name, value) -> {
+            if (JsonValues.toJava(value) != null) return;
+            var path = new ArrayList<>(at.segments());
+            path.add(new KeyPath.Key(name));
+            changes.add(new FieldChange.Remove(new KeyPath(path)));
+        });
         return update(points, changes, VectorChanges.NONE);
     }
 

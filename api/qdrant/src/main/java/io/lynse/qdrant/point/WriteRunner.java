@@ -116,11 +116,9 @@ final class WriteRunner {
         Function<String, VectorField> definitions =
                 field ->
                         Optional.ofNullable(fields.get(field))
-                                .orElseThrow(
-                                        () ->
-                                                QdrantErrors.wrongInput(
-                                                        "Not existing vector name error: "
-                                                                + field));
+                                .orElseThrow(() ->
+                                        QdrantErrors.wrongInput(
+                                                "Not existing vector name error: " + field));
         for (PointWrite write : writes) {
             RowChange change =
                     switch (write) {

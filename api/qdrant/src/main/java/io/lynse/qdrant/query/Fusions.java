@@ -58,12 +58,11 @@ final class Fusions {
         var comparisons = new int[1];
         return scores.entrySet().stream()
                 .map(entry -> new Hit(entry.getKey(), VectorScorer.finite(entry.getValue())))
-                .sorted(
-                        (a, b) -> {
-                            if (++comparisons[0] % COMPARISONS_PER_CHECKPOINT == 0)
-                                ComputePool.checkpoint();
-                            return Hit.HIGHEST_FIRST.compare(a, b);
-                        })
+                .sorted((a, b) -> {
+                    if (++comparisons[0] % COMPARISONS_PER_CHECKPOINT == 0)
+                        ComputePool.checkpoint();
+                    return Hit.HIGHEST_FIRST.compare(a, b);
+                })
                 .toList();
     }
 }

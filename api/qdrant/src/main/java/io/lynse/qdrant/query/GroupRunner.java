@@ -118,9 +118,8 @@ final class GroupRunner {
                             : capped(Integer.MAX_VALUE);
             List<Grouping.Member> members =
                     round(
-                                    stage.withPrefetchLimits(
-                                            limit ->
-                                                    Math.max(limit, capped((long) limit * factor))),
+                                    stage.withPrefetchLimits(limit ->
+                                            Math.max(limit, capped((long) limit * factor))),
                                     hits)
                             .members();
             groups = collect(members, _ -> true);

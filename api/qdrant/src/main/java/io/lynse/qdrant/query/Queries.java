@@ -352,11 +352,10 @@ public final class Queries {
                             points.put(row.id(), point);
                         });
         var byKey = new HashMap<Object, RetrievedPoint>();
-        ids.forEach(
-                (key, id) -> {
-                    RetrievedPoint point = points.get(id);
-                    if (point != null) byKey.put(key, point);
-                });
+        ids.forEach((key, id) -> {
+            RetrievedPoint point = points.get(id);
+            if (point != null) byKey.put(key, point);
+        });
         return byKey;
     }
 

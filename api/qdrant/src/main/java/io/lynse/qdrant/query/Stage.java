@@ -46,10 +46,9 @@ record Stage(
     Stage withPrefetchLimits(IntUnaryOperator change) {
         List<Stage> changed =
                 prefetches.stream()
-                        .map(
-                                each ->
-                                        each.withPrefetchLimits(change)
-                                                .withLimit(change.applyAsInt(each.limit)))
+                        .map(each ->
+                                each.withPrefetchLimits(change)
+                                        .withLimit(change.applyAsInt(each.limit)))
                         .toList();
         return new Stage(scoring, changed, where, limit, threshold, idfCorpus);
     }

@@ -276,11 +276,8 @@ final class StageRunner {
     private static List<Hit> cut(List<Hit> hits, @Nullable Float threshold, VectorSpace space) {
         if (threshold == null) return hits;
         return hits.stream()
-                .takeWhile(
-                        hit ->
-                                space.higherIsBetter()
-                                        ? hit.score() > threshold
-                                        : hit.score() < threshold)
+                .takeWhile(hit ->
+                        space.higherIsBetter() ? hit.score() > threshold : hit.score() < threshold)
                 .toList();
     }
 

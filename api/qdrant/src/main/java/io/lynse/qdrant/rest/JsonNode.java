@@ -114,11 +114,9 @@ final class JsonNode {
     /** In a strict request, rejects an object in which any other key has a value. */
     void allowOnlyIfStrict(List<String> allowed) {
         if (!isStrict) return;
-        object().forEach(
-                        (key, member) -> {
-                            if (member != null && !allowed.contains(key))
-                                throw unknown(key, allowed);
-                        });
+        object().forEach((key, member) -> {
+            if (member != null && !allowed.contains(key)) throw unknown(key, allowed);
+        });
     }
 
     private HttpRejection unknown(Object key, List<String> allowed) {

@@ -31,19 +31,17 @@ final class UrlReader {
     private UrlReader() {}
 
     static void readPath(Message.Builder request, Map<String, String> variables) {
-        variables.forEach(
-                (name, value) -> {
-                    if (request instanceof GetPoints.Builder get && name.equals("id")) {
-                        Long number = unsigned(value);
-                        PointId.Builder id = PointId.newBuilder();
-                        get.addIds(number == null ? id.setUuid(value) : id.setNum(number));
-                        get.getWithPayloadBuilder().setEnable(true);
-                        get.getWithVectorsBuilder().setEnable(true);
-                    } else {
-                        request.setField(
-                                request.getDescriptorForType().findFieldByName(name), value);
-                    }
-                });
+        variables.forEach((name, value) -> {
+            if (request instanceof GetPoints.Builder get && name.equals("id")) {
+                Long number = unsigned(value);
+                PointId.Builder id = PointId.newBuilder();
+                get.addIds(number == null ? id.setUuid(value) : id.setNum(number));
+                get.getWithPayloadBuilder().setEnable(true);
+                get.getWithVectorsBuilder().setEnable(true);
+            } else {
+                request.setField(request.getDescriptorForType().findFieldByName(name), value);
+            }
+        });
     }
 
     static void readQuery(Message.Builder request, Function<String, @Nullable String> parameters) {

@@ -194,18 +194,16 @@ final class Documents {
     private static Message replaceInFields(Message message, Function<Document, Message> embedding) {
         Message.Builder copy = message.toBuilder();
         message.getAllFields()
-                .forEach(
-                        (field, value) -> {
-                            if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) return;
-                            if (value instanceof List<?> elements) {
-                                copy.clearField(field);
-                                for (Object each : elements)
-                                    copy.addRepeatedField(
-                                            field, replace((Message) each, embedding));
-                            } else {
-                                copy.setField(field, replace((Message) value, embedding));
-                            }
-                        });
+                .forEach((field, value) -> {
+                    if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) return;
+                    if (value instanceof List<?> elements) {
+                        copy.clearField(field);
+                        for (Object each : elements)
+                            copy.addRepeatedField(field, replace((Message) each, embedding));
+                    } else {
+                        copy.setField(field, replace((Message) value, embedding));
+                    }
+                });
         return copy.build();
     }
 }

@@ -58,21 +58,16 @@ final class Telemetry {
     static Map<String, Object> responses(
             boolean grpc, Map<Series, Durations> totals, Map<Series, Durations> perCollection) {
         var responses = new TreeMap<String, Map<String, Object>>();
-        totals.forEach(
-                (series, durations) -> {
-                    if (series.isGrpc() == grpc) add(responses, series, durations);
-                });
+        totals.forEach((series, durations) -> {
+            if (series.isGrpc() == grpc) add(responses, series, durations);
+        });
         var collections = new TreeMap<String, Map<String, Map<String, Object>>>();
-        perCollection.forEach(
-                (series, durations) -> {
-                    String name = series.collection();
-                    if (name != null && series.isGrpc() == grpc) {
-                        add(
-                                collections.computeIfAbsent(name, _ -> new TreeMap<>()),
-                                series,
-                                durations);
-                    }
-                });
+        perCollection.forEach((series, durations) -> {
+            String name = series.collection();
+            if (name != null && series.isGrpc() == grpc) {
+                add(collections.computeIfAbsent(name, _ -> new TreeMap<>()), series, durations);
+            }
+        });
         return collections.isEmpty()
                 ? Map.of("responses", responses)
                 : Map.of("responses", responses, "per_collection_responses", collections);

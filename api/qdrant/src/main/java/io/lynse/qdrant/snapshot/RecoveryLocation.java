@@ -26,13 +26,12 @@ record RecoveryLocation(@Nullable String collection, SnapshotFileName snapshot) 
         String[] segments = location.substring(PREFIX.length()).split("/", -1);
         SnapshotFileName snapshot =
                 Snapshots.parse(segments[segments.length - 1])
-                        .orElseThrow(
-                                () ->
-                                        QdrantErrors.unsupported(
-                                                "recovering from other files than the server's own"
-                                                    + " snapshots (location). Use"
-                                                    + " file:///COLLECTION/SNAPSHOT, or send the"
-                                                    + " file to snapshots/upload"));
+                        .orElseThrow(() ->
+                                QdrantErrors.unsupported(
+                                        "recovering from other files than the server's own"
+                                                + " snapshots (location). Use"
+                                                + " file:///COLLECTION/SNAPSHOT, or send the"
+                                                + " file to snapshots/upload"));
         if (segments.length == 1) return new RecoveryLocation(null, snapshot);
         try {
             return new RecoveryLocation(

@@ -40,19 +40,17 @@ class ComputationsTest {
     void endlessWorkLeavesTheRequestThreadAndStopsWhenItIsCancelled() {
         Thread request = Thread.currentThread();
 
-        assertThatThrownBy(
-                        () ->
-                                Computations.run(
-                                        call,
-                                        () -> {
-                                            while (true) {
-                                                ComputePool.checkpoint();
-                                                if (Thread.currentThread() != request)
-                                                    query.cancel(
-                                                            new LynseError.DeadlineExceeded(
-                                                                    "cancelled"));
-                                            }
-                                        }))
+        assertThatThrownBy(() ->
+                        Computations.run(
+                                call,
+                                () -> {
+                                    while (true) {
+                                        ComputePool.checkpoint();
+                                        if (Thread.currentThread() != request)
+                                            query.cancel(
+                                                    new LynseError.DeadlineExceeded("cancelled"));
+                                    }
+                                }))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         stopped ->

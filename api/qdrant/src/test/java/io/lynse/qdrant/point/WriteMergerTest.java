@@ -66,11 +66,10 @@ class WriteMergerTest {
     private static List<Integer> steps(List<PointWrite> writes) {
         try (RequestMemory memory = RequestMemory.unbounded()) {
             return WriteMerger.merge(writes, 1, memory).stream()
-                    .map(
-                            write ->
-                                    write instanceof PointWrite.Merged(var steps, _)
-                                            ? steps.ids().size()
-                                            : 0)
+                    .map(write ->
+                            write instanceof PointWrite.Merged(var steps, _)
+                                    ? steps.ids().size()
+                                    : 0)
                     .toList();
         }
     }

@@ -36,11 +36,10 @@ final class EntryIds {
     }
 
     private EventId finishWith(SortedMap<String, TextSlice> pairs) {
-        pairs.forEach(
-                (name, value) -> {
-                    hasher.put(name);
-                    put(value);
-                });
+        pairs.forEach((name, value) -> {
+            hasher.put(name);
+            put(value);
+        });
         return hasher.put(pairs.size()).finish();
     }
 

@@ -35,13 +35,9 @@ public final class LokiPushProtocol implements ShipperProtocol {
     private final IngestService ingest;
     private final List<ShipperRoute> routes =
             PATHS.stream()
-                    .map(
-                            path ->
-                                    Route.post(
-                                            path,
-                                            Access.WRITE,
-                                            Trait.COUNTS_AS_WRITE,
-                                            Trait.SNAPPY_BODY))
+                    .map(path ->
+                            Route.post(
+                                    path, Access.WRITE, Trait.COUNTS_AS_WRITE, Trait.SNAPPY_BODY))
                     .map(route -> ShipperRoute.of(route, this::push))
                     .toList();
 

@@ -180,16 +180,15 @@ final class PushEvents {
     private SortedMap<String, TextSlice> withoutLabelNames(SortedMap<String, TextSlice> metadata) {
         if (metadata.isEmpty()) return metadata;
         var renamed = new LabelSet();
-        metadata.forEach(
-                (name, value) -> {
-                    TextSlice label = labels.get(name);
-                    if (label != null && label.text().equals(value.text())) return;
-                    String free = name;
-                    while (free.equals(LogEvent.INDEX)
-                            || labels.containsKey(free)
-                            || renamed.values().containsKey(free)) free += "_extracted";
-                    renamed.put(free, value);
-                });
+        metadata.forEach((name, value) -> {
+            TextSlice label = labels.get(name);
+            if (label != null && label.text().equals(value.text())) return;
+            String free = name;
+            while (free.equals(LogEvent.INDEX)
+                    || labels.containsKey(free)
+                    || renamed.values().containsKey(free)) free += "_extracted";
+            renamed.put(free, value);
+        });
         return renamed.values();
     }
 
@@ -198,11 +197,10 @@ final class PushEvents {
         if (pairs.isEmpty()) return List.of();
         var fields = new ArrayList<PushedField>(pairs.size() + 1);
         var names = new StringJoiner(PushedLabels.SEPARATOR);
-        pairs.forEach(
-                (name, value) -> {
-                    if (!name.equals(LogEvent.INDEX)) names.add(name);
-                    if (!ORIGIN_NAMES.contains(name)) fields.add(new PushedField(name, value));
-                });
+        pairs.forEach((name, value) -> {
+            if (!name.equals(LogEvent.INDEX)) names.add(name);
+            if (!ORIGIN_NAMES.contains(name)) fields.add(new PushedField(name, value));
+        });
         if (names.length() > 0)
             fields.add(new PushedField(listName, TextSlice.of(names.toString())));
         return fields;

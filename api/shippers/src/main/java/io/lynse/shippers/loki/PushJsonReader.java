@@ -51,16 +51,15 @@ final class PushJsonReader {
     void read(byte[] body) throws IOException {
         var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
         var members = new HashMap<String, TextSlice>();
-        json.forEachMember(
-                member -> {
-                    String name = nameOf(member, REQUEST_MEMBERS);
-                    if (name.equals("streams")) {
-                        putOnce(members, name, ALREADY_READ);
-                        json.forEachElement(() -> readStream(json));
-                    } else {
-                        putOnce(members, name, json.nextValue());
-                    }
-                });
+        json.forEachMember(member -> {
+            String name = nameOf(member, REQUEST_MEMBERS);
+            if (name.equals("streams")) {
+                putOnce(members, name, ALREADY_READ);
+                json.forEachElement(() -> readStream(json));
+            } else {
+                putOnce(members, name, json.nextValue());
+            }
+        });
         json.expectEnd();
         if (!members.containsKey("streams"))
             throw new JsonSyntaxException("the member streams is missing");
@@ -68,18 +67,17 @@ final class PushJsonReader {
 
     private void readStream(JsonOutline json) throws IOException {
         var members = new HashMap<String, TextSlice>();
-        json.forEachMember(
-                member -> {
-                    String name = nameOf(member, STREAM_MEMBERS);
-                    TextSlice labels = members.get("stream");
-                    // In the usual order of the members, the entries need no second pass.
-                    if (labels != null && name.equals("values")) {
-                        putOnce(members, name, ALREADY_READ);
-                        readEntries(labels, json);
-                    } else {
-                        putOnce(members, name, json.nextValue());
-                    }
-                });
+        json.forEachMember(member -> {
+            String name = nameOf(member, STREAM_MEMBERS);
+            TextSlice labels = members.get("stream");
+            // In the usual order of the members, the entries need no second pass.
+            if (labels != null && name.equals("values")) {
+                putOnce(members, name, ALREADY_READ);
+                readEntries(labels, json);
+            } else {
+                putOnce(members, name, json.nextValue());
+            }
+        });
         TextSlice list = members.getOrDefault("values", members.get("entries"));
         if (list == null) {
             // Go encodes an empty list as null. An unknown member could be a misspelled list.
@@ -94,12 +92,11 @@ final class PushJsonReader {
 
     private void readEntries(TextSlice labels, JsonOutline entries) throws IOException {
         events.startStream(labels.length(), () -> labels(labels.repair().json()));
-        entries.forEachElement(
-                () -> {
-                    TextSlice entry = entries.nextValue();
-                    if (isNull(entry)) return;
-                    events.addEntry(entry.length(), () -> entry(entry.repair()));
-                });
+        entries.forEachElement(() -> {
+            TextSlice entry = entries.nextValue();
+            if (isNull(entry)) return;
+            events.addEntry(entry.length(), () -> entry(entry.repair()));
+        });
     }
 
     private static boolean isNull(TextSlice value) {

@@ -51,15 +51,14 @@ final class OtlpJsonReader {
     static @Nullable String read(byte[] body, OtlpEvents events) throws IOException {
         var reader = new OtlpJsonReader();
         var json = new JsonOutline(new TextSlice(body, 0, body.length), events.pacer());
-        json.forEachMember(
-                member -> {
-                    String name = camelCase(member);
-                    if (name.equals("resourceLogs")) {
-                        json.forEachElement(() -> reader.readResourceLogs(json, events));
-                    } else {
-                        reader.skipMember(json, name);
-                    }
-                });
+        json.forEachMember(member -> {
+            String name = camelCase(member);
+            if (name.equals("resourceLogs")) {
+                json.forEachElement(() -> reader.readResourceLogs(json, events));
+            } else {
+                reader.skipMember(json, name);
+            }
+        });
         json.expectEnd();
         return reader.unknownMember;
     }
@@ -103,22 +102,21 @@ final class OtlpJsonReader {
             Handler<JsonOutline> element)
             throws IOException {
         var group = new Group();
-        json.forEachMember(
-                member -> {
-                    String name = camelCase(member);
-                    if (name.equals(headerName)) {
-                        header.accept(json.nextValue());
-                        group.hasHeader = true;
-                    } else if (!name.equals(listName)) {
-                        skipMember(json, name);
-                    } else if (group.hasHeader) {
-                        json.forEachElement(() -> element.accept(json));
-                    } else if (group.listBeforeHeader == null) {
-                        group.listBeforeHeader = json.nextValue();
-                    } else {
-                        throw new JsonSyntaxException(listName + " is repeated");
-                    }
-                });
+        json.forEachMember(member -> {
+            String name = camelCase(member);
+            if (name.equals(headerName)) {
+                header.accept(json.nextValue());
+                group.hasHeader = true;
+            } else if (!name.equals(listName)) {
+                skipMember(json, name);
+            } else if (group.hasHeader) {
+                json.forEachElement(() -> element.accept(json));
+            } else if (group.listBeforeHeader == null) {
+                group.listBeforeHeader = json.nextValue();
+            } else {
+                throw new JsonSyntaxException(listName + " is repeated");
+            }
+        });
         if (group.listBeforeHeader == null) return;
         var list = json.open(group.listBeforeHeader);
         list.forEachElement(() -> element.accept(list));

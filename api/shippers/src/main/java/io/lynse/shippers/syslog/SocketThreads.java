@@ -25,15 +25,14 @@ final class SocketThreads {
     /** Starts a task, and closes its socket when the task ends. */
     void start(Thread.Builder builder, Closeable socket, Runnable task) {
         Thread thread =
-                builder.unstarted(
-                        () -> {
-                            try {
-                                task.run();
-                            } finally {
-                                close(socket);
-                                running.remove(Thread.currentThread());
-                            }
-                        });
+                builder.unstarted(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        close(socket);
+                        running.remove(Thread.currentThread());
+                    }
+                });
         synchronized (this) {
             running.put(thread, socket);
             thread.start();

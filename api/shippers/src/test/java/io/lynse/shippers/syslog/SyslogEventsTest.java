@@ -80,8 +80,8 @@ class SyslogEventsTest {
     void structuredDataBecomesFields() {
         assertThat(
                         parse(
-                                "<165>1 - web shop 7 PAY [order@32473 note=\"a \\\"[b\\] \\n"
-                                    + "\" host=\"x\"][origin ip=\"1\" ip=\"2\"] \uFEFFuser=ann"))
+                                "<165>1 - web shop 7 PAY [order@32473 note=\"a \\\"[b\\] \\n\""
+                                        + " host=\"x\"][origin ip=\"1\" ip=\"2\"] \uFEFFuser=ann"))
                 .containsAllEntriesOf(
                         Map.of(
                                 "order.note",

@@ -79,18 +79,15 @@ class SyslogListenersIT {
         backend.losesResponses = true;
         List<String> lines =
                 IntStream.range(0, 2000)
-                        .mapToObj(
-                                n ->
-                                        "<13>web%d shop[1]: %d %s"
-                                                .formatted(n % 2, n, "x".repeat(1000)))
+                        .mapToObj(n ->
+                                "<13>web%d shop[1]: %d %s".formatted(n % 2, n, "x".repeat(1000)))
                         .toList();
         try (var socket = new Socket(LOOPBACK, TcpListener.open(ANY_PORT, null, resources))) {
             var sending =
-                    new FutureTask<>(
-                            () -> {
-                                send(socket, String.join("\n", lines) + "\n");
-                                return true;
-                            });
+                    new FutureTask<>(() -> {
+                        send(socket, String.join("\n", lines) + "\n");
+                        return true;
+                    });
             Thread.startVirtualThread(sending);
             await(() -> count("lynse.syslog.retries") >= 2);
             assertThat(resources.queue().size()).isLessThan(QUEUE_BYTES / 1000);
@@ -164,10 +161,8 @@ class SyslogListenersIT {
             for (int i = 2; i <= 8; i++) {
                 int sent = i;
                 socket.send(packet);
-                await(
-                        () ->
-                                writer.pendingMessages() + count("lynse.syslog.dropped.messages")
-                                        == sent);
+                await(() ->
+                        writer.pendingMessages() + count("lynse.syslog.dropped.messages") == sent);
             }
         }
         assertThat(backend.events()).isEmpty();

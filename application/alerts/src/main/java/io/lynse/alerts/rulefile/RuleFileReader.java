@@ -234,13 +234,12 @@ final class RuleFileReader {
         String text = yaml.text(key);
         if (text.isEmpty()) return 0;
         return PrometheusDuration.millis(text)
-                .orElseThrow(
-                        () ->
-                                yaml.invalid(
-                                        key,
-                                        "must be a duration such as 30s, 5m or 1h30m, but is '"
-                                                + text
-                                                + "'"));
+                .orElseThrow(() ->
+                        yaml.invalid(
+                                key,
+                                "must be a duration such as 30s, 5m or 1h30m, but is '"
+                                        + text
+                                        + "'"));
     }
 
     /** Reads one part of a file. Returns false, and records why, if the part is refused. */

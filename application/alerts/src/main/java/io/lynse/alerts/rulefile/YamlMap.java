@@ -84,14 +84,13 @@ final class YamlMap {
     }
 
     void allowOnly(String... keys) {
-        entries.forEach(
-                (key, entry) -> {
-                    if (!List.of(keys).contains(key))
-                        throw new InvalidNodeException(
-                                entry.getKeyNode(),
-                                "the key '%s' is not supported; the keys here are %s"
-                                        .formatted(key, String.join(", ", keys)));
-                });
+        entries.forEach((key, entry) -> {
+            if (!List.of(keys).contains(key))
+                throw new InvalidNodeException(
+                        entry.getKeyNode(),
+                        "the key '%s' is not supported; the keys here are %s"
+                                .formatted(key, String.join(", ", keys)));
+        });
     }
 
     /** Returns false if the key is absent or null. */

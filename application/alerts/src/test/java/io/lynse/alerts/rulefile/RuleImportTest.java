@@ -146,23 +146,22 @@ class RuleImportTest {
     @Test
     void anUnrelatedRuleWithTheSameNameIsNeverOverwritten() {
         apply("a.yaml", TWO_RULES, DEFAULTS);
-        stored.replaceAll(
-                (name, _) ->
-                        new SavedRule(
-                                new AlertRule(
-                                        name,
-                                        "x",
-                                        "count > 0",
-                                        List.of(),
-                                        1000,
-                                        1000,
-                                        0,
-                                        0,
-                                        Map.of(),
-                                        Map.of(),
-                                        true,
-                                        null),
-                                1));
+        stored.replaceAll((name, _) ->
+                new SavedRule(
+                        new AlertRule(
+                                name,
+                                "x",
+                                "count > 0",
+                                List.of(),
+                                1000,
+                                1000,
+                                0,
+                                0,
+                                Map.of(),
+                                Map.of(),
+                                true,
+                                null),
+                        1));
         assertThatThrownBy(() -> apply("a.yaml", TWO_RULES, SKIP_AND_PRUNE))
                 .isInstanceOf(LynseException.class);
         assertThat(stored.values()).hasSize(2).allMatch(saved -> saved.rule().logql() == null);

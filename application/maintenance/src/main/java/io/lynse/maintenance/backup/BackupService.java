@@ -88,15 +88,14 @@ public final class BackupService implements MeterBinder {
         var missing = new ArrayList<String>();
         Stream<StoredManifest> manifests =
                 state.manifestKeys().stream()
-                        .map(
-                                key -> {
-                                    StoredManifest manifest = manifest(key);
-                                    LostObjects.findWithCorrupt(store(), manifest)
-                                            .forEach(lost -> missing.add(lost.description()));
-                                    // The old manifest of an idle group also has every write from
-                                    // before the backup.
-                                    return manifest.withCompleteUntil(begun);
-                                });
+                        .map(key -> {
+                            StoredManifest manifest = manifest(key);
+                            LostObjects.findWithCorrupt(store(), manifest)
+                                    .forEach(lost -> missing.add(lost.description()));
+                            // The old manifest of an idle group also has every write from
+                            // before the backup.
+                            return manifest.withCompleteUntil(begun);
+                        });
         EncodedBackup backup =
                 EncodedBackup.of(source.cluster(), name, Instant.now(), state.image(), manifests);
         // The next leader may already be sweeping, or creating a backup of the same name.
@@ -143,11 +142,10 @@ public final class BackupService implements MeterBinder {
                     return garbage.run(
                             source.cluster(),
                             Instant.now(),
-                            progress.andThen(
-                                    _ -> {
-                                        source.requireLeader();
-                                        source.requireSoleWriter();
-                                    }));
+                            progress.andThen(_ -> {
+                                source.requireLeader();
+                                source.requireSoleWriter();
+                            }));
                 });
     }
 

@@ -161,10 +161,8 @@ public final class CompactionLoop implements AutoCloseable {
         Set<CollectionId> reported =
                 idsOf(survey.withDeletedRows(collections, Deadline.after(SURVEY_TIMEOUT)));
         return collections.stream()
-                .filter(
-                        each ->
-                                reported.contains(each.id())
-                                        || deletedSinceNanos.containsKey(each.id()))
+                .filter(each ->
+                        reported.contains(each.id()) || deletedSinceNanos.containsKey(each.id()))
                 .toList();
     }
 

@@ -38,12 +38,11 @@ public record ExpiryPreview(
         var streams = new TreeMap<String, ExpiringEvents>();
         reads.byGroup().values().stream()
                 .flatMap(List::stream)
-                .forEach(
-                        each ->
-                                streams.merge(
-                                        each.name(),
-                                        new ExpiringEvents(each.events(), each.storedBytes()),
-                                        ExpiringEvents::plus));
+                .forEach(each ->
+                        streams.merge(
+                                each.name(),
+                                new ExpiringEvents(each.events(), each.storedBytes()),
+                                ExpiringEvents::plus));
         return new ExpiryPreview(cutoffMillis, streams, reads.unavailableGroups());
     }
 
@@ -58,12 +57,11 @@ public record ExpiryPreview(
         var streams = new TreeMap<String, ExpiringEvents>();
         plan.decide(reads.byGroup()).values().stream()
                 .flatMap(change -> change.dropped().stream())
-                .forEach(
-                        each ->
-                                streams.merge(
-                                        each.stream(),
-                                        new ExpiringEvents(each.events(), each.storedBytes()),
-                                        ExpiringEvents::plus));
+                .forEach(each ->
+                        streams.merge(
+                                each.stream(),
+                                new ExpiringEvents(each.events(), each.storedBytes()),
+                                ExpiringEvents::plus));
         return new ExpiryPreview(cutoffMillis, streams, reads.unavailableGroups());
     }
 
@@ -84,17 +82,16 @@ public record ExpiryPreview(
 
     public Map<String, Object> toJson() {
         var byStream = new ArrayList<Map<String, Object>>();
-        streams.forEach(
-                (name, each) ->
-                        byStream.add(
-                                new TreeMap<>(
-                                        Map.of(
-                                                "name",
-                                                name,
-                                                "events",
-                                                each.events,
-                                                "stored_bytes",
-                                                each.storedBytes))));
+        streams.forEach((name, each) ->
+                byStream.add(
+                        new TreeMap<>(
+                                Map.of(
+                                        "name",
+                                        name,
+                                        "events",
+                                        each.events,
+                                        "stored_bytes",
+                                        each.storedBytes))));
         return new TreeMap<>(
                 Map.of(
                         "arrived_before",

@@ -39,14 +39,13 @@ record GroupReads<T>(Map<String, T> byGroup, Map<String, Throwable> failures) {
         }
         var byGroup = new LinkedHashMap<String, T>();
         var failures = new LinkedHashMap<String, Throwable>();
-        reads.forEach(
-                (group, read) -> {
-                    if (read.state() == Future.State.SUCCESS) {
-                        byGroup.put(group, read.resultNow());
-                    } else {
-                        failures.put(group, read.exceptionNow());
-                    }
-                });
+        reads.forEach((group, read) -> {
+            if (read.state() == Future.State.SUCCESS) {
+                byGroup.put(group, read.resultNow());
+            } else {
+                failures.put(group, read.exceptionNow());
+            }
+        });
         return new GroupReads<>(byGroup, failures);
     }
 

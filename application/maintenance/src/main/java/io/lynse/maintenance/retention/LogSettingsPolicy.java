@@ -138,12 +138,11 @@ public final class LogSettingsPolicy {
                 known.isPresent() || pattern.isName()
                         ? Stream.of(known.orElse(byDefault))
                         : Stream.concat(settings.rules().stream(), Stream.of(byDefault));
-        return rules.map(
-                        rule ->
-                                new Limits(
-                                        requireNonNullElse(rule.retention(), settings.retention())
-                                                .toMillis(),
-                                        requireNonNullElse(rule.rawBytesMax(), Long.MAX_VALUE)))
+        return rules.map(rule ->
+                        new Limits(
+                                requireNonNullElse(rule.retention(), settings.retention())
+                                        .toMillis(),
+                                requireNonNullElse(rule.rawBytesMax(), Long.MAX_VALUE)))
                 .toList();
     }
 
@@ -180,10 +179,9 @@ public final class LogSettingsPolicy {
             return Optional.of(first).filter(agreed -> !settings.overridden().contains(agreed));
         // An operator who removes a short retention from every file expects the default.
         return Optional.of(LogSettings.DEFAULT_RETENTION)
-                .filter(
-                        byDefault ->
-                                settings.origin() == Origin.FILES
-                                        && byDefault.compareTo(settings.retention()) > 0);
+                .filter(byDefault ->
+                        settings.origin() == Origin.FILES
+                                && byDefault.compareTo(settings.retention()) > 0);
     }
 
     private static Duration longestRetention(SettingsSurvey survey) {
@@ -211,12 +209,11 @@ public final class LogSettingsPolicy {
                 if (recorded == null) yield survey.nodes().size();
                 long unchanged =
                         survey.reports().stream()
-                                .filter(
-                                        report ->
-                                                report.retention() == null
-                                                        || retention.equals(report.retention())
-                                                        || recorded.overridden()
-                                                                .contains(report.retention()))
+                                .filter(report ->
+                                        report.retention() == null
+                                                || retention.equals(report.retention())
+                                                || recorded.overridden()
+                                                        .contains(report.retention()))
                                 .map(SettingsReport::node)
                                 .distinct()
                                 .count();

@@ -51,14 +51,12 @@ record RetentionPlan(LogSettings settings, long nowMillis) {
         return new BlockExpiry(
                 cutoffMillis(settings.retention()),
                 settings.rules().stream()
-                        .map(
-                                rule ->
-                                        new BlockExpiry.Cutoff(
-                                                rule.pattern(),
-                                                cutoffMillis(
-                                                        Objects.requireNonNullElse(
-                                                                rule.retention(),
-                                                                settings.retention()))))
+                        .map(rule ->
+                                new BlockExpiry.Cutoff(
+                                        rule.pattern(),
+                                        cutoffMillis(
+                                                Objects.requireNonNullElse(
+                                                        rule.retention(), settings.retention()))))
                         .toList(),
                 Map.of(),
                 Set.of());
@@ -89,28 +87,25 @@ record RetentionPlan(LogSettings settings, long nowMillis) {
     Map<String, GroupChange> decide(Map<String, List<BlockSummary>> blocksByGroup) {
         var selections = new HashMap<String, Selection>();
         blocksByGroup.entrySet().stream()
-                .flatMap(
-                        group ->
-                                group.getValue().stream()
-                                        .map(block -> new GroupBlock(group.getKey(), block)))
+                .flatMap(group ->
+                        group.getValue().stream()
+                                .map(block -> new GroupBlock(group.getKey(), block)))
                 .sorted(NEWEST_FIRST)
                 .collect(Collectors.groupingBy(each -> each.block.stream()))
-                .forEach(
-                        (stream, blocks) ->
-                                select(stream, blocks, blocksByGroup.size(), selections));
+                .forEach((stream, blocks) ->
+                        select(stream, blocks, blocksByGroup.size(), selections));
         BlockExpiry byAge = byAge();
         var changes = new HashMap<String, GroupChange>();
-        selections.forEach(
-                (group, each) ->
-                        changes.put(
-                                group,
-                                new GroupChange(
-                                        new BlockExpiry(
-                                                byAge.arrivedBeforeMillis(),
-                                                byAge.cutoffs(),
-                                                each.oversize,
-                                                each.sealed),
-                                        each.dropped)));
+        selections.forEach((group, each) ->
+                changes.put(
+                        group,
+                        new GroupChange(
+                                new BlockExpiry(
+                                        byAge.arrivedBeforeMillis(),
+                                        byAge.cutoffs(),
+                                        each.oversize,
+                                        each.sealed),
+                                each.dropped)));
         return changes;
     }
 

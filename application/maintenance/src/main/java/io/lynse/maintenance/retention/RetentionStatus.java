@@ -72,11 +72,10 @@ public record RetentionStatus(
                                         : "retention " + DurationText.exact(report.retention()));
         boolean overridden =
                 differing.stream()
-                        .anyMatch(
-                                report ->
-                                        settings()
-                                                .overridden()
-                                                .contains(LogSettingsPolicy.retentionOf(report)));
+                        .anyMatch(report ->
+                                settings()
+                                        .overridden()
+                                        .contains(LogSettingsPolicy.retentionOf(report)));
         int stopped = survey.nodeCount(recorded) - survey.nodes().size();
         String waiting =
                 !survey.silentNodes().isEmpty()
@@ -166,10 +165,9 @@ public record RetentionStatus(
         long agreed = survey.agreedMillis();
         List<SettingsReport> skewed =
                 survey.reports().stream()
-                        .filter(
-                                report ->
-                                        Math.abs(report.clockMillis() - agreed)
-                                                > RetentionClock.SKEW_MAX.toMillis())
+                        .filter(report ->
+                                Math.abs(report.clockMillis() - agreed)
+                                        > RetentionClock.SKEW_MAX.toMillis())
                         .toList();
         if (skewed.isEmpty()) return Optional.empty();
         List<SettingsReport> others =
@@ -209,12 +207,10 @@ public record RetentionStatus(
                                                         + " deletes expired data as it does"
                                                 : "The clock was set back, and expiry is delayed"),
                         "If the wall clock is wrong, correct it now. If it is right, wait")
-                .map(
-                        problem ->
-                                problem.withLastResort(
-                                        "To expire data by the wall clock at once, accept that"
-                                                + " clock",
-                                        "lynse retention accept-clock"));
+                .map(problem ->
+                        problem.withLastResort(
+                                "To expire data by the wall clock at once, accept that" + " clock",
+                                "lynse retention accept-clock"));
     }
 
     private static Optional<HealthProblem> problem(
@@ -261,16 +257,15 @@ public record RetentionStatus(
         json.put(
                 "problems",
                 problems().stream()
-                        .map(
-                                each ->
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "code",
-                                                        each.code(),
-                                                        "cause",
-                                                        each.cause(),
-                                                        "action",
-                                                        each.action())))
+                        .map(each ->
+                                new TreeMap<>(
+                                        Map.of(
+                                                "code",
+                                                each.code(),
+                                                "cause",
+                                                each.cause(),
+                                                "action",
+                                                each.action())))
                         .toList());
         return json;
     }

@@ -150,16 +150,15 @@ public final class RuleLoop implements AutoCloseable {
     /** A group can be healthy and still time out here, so no other report covers this. */
     private void countMissedRounds(Map<String, Throwable> failures) {
         missedRounds.keySet().retainAll(failures.keySet());
-        failures.forEach(
-                (group, failure) -> {
-                    if (missedRounds.merge(group, 1, Integer::sum) != MISSED_ROUNDS_LOGGED) return;
-                    log.atWarn()
-                            .addKeyValue("group", group)
-                            .addKeyValue("reason", failure.getMessage())
-                            .log(
-                                    "cannot list the log blocks of a shard group; size limits do"
-                                            + " not apply to the group until it responds");
-                });
+        failures.forEach((group, failure) -> {
+            if (missedRounds.merge(group, 1, Integer::sum) != MISSED_ROUNDS_LOGGED) return;
+            log.atWarn()
+                    .addKeyValue("group", group)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log(
+                            "cannot list the log blocks of a shard group; size limits do"
+                                    + " not apply to the group until it responds");
+        });
     }
 
     private boolean isUncheckedEntryDue(QueryShard shard) {

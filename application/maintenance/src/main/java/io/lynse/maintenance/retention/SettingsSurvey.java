@@ -75,11 +75,10 @@ public record SettingsSurvey(
     private boolean hasShorterRetention(LogSettings recorded) {
         return reports.stream()
                 .map(SettingsReport::retention)
-                .anyMatch(
-                        own ->
-                                own != null
-                                        && own.compareTo(recorded.retention()) < 0
-                                        && !recorded.overridden().contains(own));
+                .anyMatch(own ->
+                        own != null
+                                && own.compareTo(recorded.retention()) < 0
+                                && !recorded.overridden().contains(own));
     }
 
     public boolean isComplete(@Nullable LogSettings recorded) {

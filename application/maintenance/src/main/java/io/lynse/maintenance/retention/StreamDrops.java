@@ -78,14 +78,12 @@ public final class StreamDrops {
                                 () -> target.drop(shard, stream, deadline.atMost(GROUP_TIMEOUT))));
         }
         var failures = new ArrayList<String>();
-        drops.forEach(
-                (group, drop) -> {
-                    if (drop.state() == Future.State.SUCCESS) return;
-                    if (!(drop.exceptionNow() instanceof LynseException failed))
-                        throw new IllegalStateException(
-                                "the drop failed in " + group, drop.exceptionNow());
-                    failures.add(group + " (" + failed.error().message() + ")");
-                });
+        drops.forEach((group, drop) -> {
+            if (drop.state() == Future.State.SUCCESS) return;
+            if (!(drop.exceptionNow() instanceof LynseException failed))
+                throw new IllegalStateException("the drop failed in " + group, drop.exceptionNow());
+            failures.add(group + " (" + failed.error().message() + ")");
+        });
         if (failures.isEmpty()) return;
         throw new LynseException(
                 new LynseError.Unavailable(

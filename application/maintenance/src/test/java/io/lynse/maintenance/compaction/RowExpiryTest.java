@@ -370,13 +370,9 @@ class RowExpiryTest {
                 if (unconfirmed) ((ReadCall) args[6]).reading().unconfirmed("no primary");
                 long rows = matchesLater.filter(args[2]::equals).isPresent() ? 1 : expiredRows;
                 yield LongStream.range(0, Math.min(rows, (int) args[3]))
-                        .mapToObj(
-                                id ->
-                                        new WholeRow(
-                                                RowId.of(id),
-                                                Fields.EMPTY,
-                                                null,
-                                                EncodedAttachments.NONE))
+                        .mapToObj(id ->
+                                new WholeRow(
+                                        RowId.of(id), Fields.EMPTY, null, EncodedAttachments.NONE))
                         .toList();
             }
             case "deleteMatching" -> {

@@ -25,14 +25,9 @@ class AgreedTimeTest {
     void followsTheMajority(String when, String clocks, long expected, boolean disputed) {
         List<SettingsReport> reports =
                 Stream.of(clocks.split(" "))
-                        .map(
-                                clock ->
-                                        new SettingsReport(
-                                                clock,
-                                                null,
-                                                null,
-                                                Long.parseLong(clock) * 1000,
-                                                null))
+                        .map(clock ->
+                                new SettingsReport(
+                                        clock, null, null, Long.parseLong(clock) * 1000, null))
                         .toList();
         var survey = new SettingsSurvey(List.of(), reports, SettingsSurvey.NodeRegistry.PERMANENT);
 

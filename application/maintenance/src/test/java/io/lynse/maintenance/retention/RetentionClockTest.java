@@ -94,10 +94,9 @@ class RetentionClockTest {
     private static SettingsSurvey firstClocks(long... offsetsMillis) {
         List<SettingsReport> reports =
                 clocks(offsetsMillis).reports().stream()
-                        .map(
-                                each ->
-                                        new SettingsReport(
-                                                each.node(), null, null, each.clockMillis(), null))
+                        .map(each ->
+                                new SettingsReport(
+                                        each.node(), null, null, each.clockMillis(), null))
                         .toList();
         return new SettingsSurvey(List.of(), reports, PERMANENT);
     }

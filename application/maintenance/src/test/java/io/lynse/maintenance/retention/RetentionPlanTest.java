@@ -42,25 +42,20 @@ class RetentionPlanTest {
             LogSettings settings, Map<String, List<BlockSummary>> blocks) {
         return new RetentionPlan(settings, NOW_MILLIS)
                 .decide(blocks).entrySet().stream()
-                        .flatMap(
-                                group -> {
-                                    BlockExpiry entry = group.getValue().expiry();
-                                    List<BlockSummary> byEntry =
-                                            blocks.getOrDefault(group.getKey(), List.of()).stream()
-                                                    .filter(
-                                                            block ->
-                                                                    entry.drops(
-                                                                            block.firstSequence(),
-                                                                            block
-                                                                                    .lastArrivalMillis(),
-                                                                            entry.cutoffMillis(
-                                                                                    block
-                                                                                            .stream())))
-                                                    .toList();
-                                    assertThat(group.getValue().dropped())
-                                            .containsExactlyInAnyOrderElementsOf(byEntry);
-                                    return byEntry.stream();
-                                })
+                        .flatMap(group -> {
+                            BlockExpiry entry = group.getValue().expiry();
+                            List<BlockSummary> byEntry =
+                                    blocks.getOrDefault(group.getKey(), List.of()).stream()
+                                            .filter(block ->
+                                                    entry.drops(
+                                                            block.firstSequence(),
+                                                            block.lastArrivalMillis(),
+                                                            entry.cutoffMillis(block.stream())))
+                                            .toList();
+                            assertThat(group.getValue().dropped())
+                                    .containsExactlyInAnyOrderElementsOf(byEntry);
+                            return byEntry.stream();
+                        })
                         .map(BlockSummary::firstSequence)
                         .sorted()
                         .toList();
@@ -134,11 +129,10 @@ class RetentionPlanTest {
         assertThat(changes).containsOnlyKeys("g0");
         assertThat(changes.values())
                 .singleElement()
-                .satisfies(
-                        change -> {
-                            assertThat(change.expiry().sealed()).containsExactlyInAnyOrder(1L, 3L);
-                            assertThat(change.dropped()).isEmpty();
-                        });
+                .satisfies(change -> {
+                    assertThat(change.expiry().sealed()).containsExactlyInAnyOrder(1L, 3L);
+                    assertThat(change.dropped()).isEmpty();
+                });
     }
 
     @Test

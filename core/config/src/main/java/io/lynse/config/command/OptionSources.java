@@ -140,17 +140,15 @@ final class OptionSources implements IDefaultValueProvider {
     Optional<String> withoutFlag(Definition setting) {
         return Optional.ofNullable(setting.property())
                 .flatMap(this::property)
-                .or(
-                        () ->
-                                variables(setting).stream()
-                                        .flatMap(name -> variable(name).stream())
-                                        .findFirst())
-                .or(
-                        () ->
-                                keys(setting.flags()).stream()
-                                        .map(file.values()::get)
-                                        .filter(Objects::nonNull)
-                                        .findFirst());
+                .or(() ->
+                        variables(setting).stream()
+                                .flatMap(name -> variable(name).stream())
+                                .findFirst())
+                .or(() ->
+                        keys(setting.flags()).stream()
+                                .map(file.values()::get)
+                                .filter(Objects::nonNull)
+                                .findFirst());
     }
 
     static List<String> variables(Definition setting) {
@@ -218,10 +216,9 @@ final class OptionSources implements IDefaultValueProvider {
         var values = new ArrayList<>(file.values().values());
         values.addAll(parsed.expandedArgs());
         List<String> warnings = Variables.checkSpelling(environment, known, supplied, values);
-        unresolvedByFlag.forEach(
-                (flag, problem) -> {
-                    if (!parsed.hasMatchedOption(flag)) throw new SettingsException(problem);
-                });
+        unresolvedByFlag.forEach((flag, problem) -> {
+            if (!parsed.hasMatchedOption(flag)) throw new SettingsException(problem);
+        });
         return warnings;
     }
 
@@ -239,10 +236,8 @@ final class OptionSources implements IDefaultValueProvider {
     private String from(String origin, OptionSpec option, String value) {
         origins.put(option.longestName(), origin);
         Variables.unresolvedReference(value, environment)
-                .ifPresent(
-                        problem ->
-                                unresolvedByFlag.put(
-                                        option.longestName(), origin + ": " + problem));
+                .ifPresent(problem ->
+                        unresolvedByFlag.put(option.longestName(), origin + ": " + problem));
         if (option.type() != Boolean.class && option.type() != boolean.class) return value;
         return switch (value.strip().toLowerCase(Locale.ROOT)) {
             case "1", "yes", "on" -> "true";

@@ -82,34 +82,30 @@ public final class ServeCommand {
         }
         sources.warnings().forEach(warning -> warn(line, warning));
         line.setDefaultValueProvider(sources);
-        line.setParameterExceptionHandler(
-                (rejected, _) ->
-                        reportUsageError(
-                                line,
-                                sources.origin(rejected.getArgSpec()) + rejected.getMessage()));
-        line.setExecutionStrategy(
-                parsed -> {
-                    if (CommandLine.executeHelpRequest(parsed) instanceof Integer exitCode) {
-                        return exitCode;
-                    }
-                    try {
-                        sources.checkKeys(line.getCommandSpec().options());
-                        List<String> warnings = sources.checkVariables(parsed);
-                        if (!sources.isYaml()) warnings.forEach(warning -> warn(line, warning));
-                        sources.recordFlags(parsed);
-                        options.check(sources);
-                    } catch (SettingsException invalid) {
-                        throw new ParameterException(line, invalid.getMessage());
-                    }
-                    return new CommandLine.RunLast().execute(parsed);
-                });
-        line.setExecutionExceptionHandler(
-                (failed, _, _) -> {
-                    if (failed instanceof SettingsException invalid) {
-                        return reportUsageError(line, invalid.getMessage());
-                    }
-                    throw failed;
-                });
+        line.setParameterExceptionHandler((rejected, _) ->
+                reportUsageError(
+                        line, sources.origin(rejected.getArgSpec()) + rejected.getMessage()));
+        line.setExecutionStrategy(parsed -> {
+            if (CommandLine.executeHelpRequest(parsed) instanceof Integer exitCode) {
+                return exitCode;
+            }
+            try {
+                sources.checkKeys(line.getCommandSpec().options());
+                List<String> warnings = sources.checkVariables(parsed);
+                if (!sources.isYaml()) warnings.forEach(warning -> warn(line, warning));
+                sources.recordFlags(parsed);
+                options.check(sources);
+            } catch (SettingsException invalid) {
+                throw new ParameterException(line, invalid.getMessage());
+            }
+            return new CommandLine.RunLast().execute(parsed);
+        });
+        line.setExecutionExceptionHandler((failed, _, _) -> {
+            if (failed instanceof SettingsException invalid) {
+                return reportUsageError(line, invalid.getMessage());
+            }
+            throw failed;
+        });
         return line.execute(args.toArray(String[]::new));
     }
 

@@ -182,21 +182,20 @@ public final class ServeOptions {
         }
         var warnings = new ArrayList<>(new SettingWarnings(layout, given).all());
         Map<String, Object> properties = springProperties();
-        options.forEach(
-                (setting, option) -> {
-                    String property = setting.property();
-                    if (property != null
-                            && properties.containsKey(property)
-                            && !sources.supplies(option)
-                            && sources.property(property).isPresent()) {
-                        warnings.add(
-                                "%s (%s) has no effect; use %s"
-                                        .formatted(
-                                                property,
-                                                Definition.variableOf(property),
-                                                option.longestName()));
-                    }
-                });
+        options.forEach((setting, option) -> {
+            String property = setting.property();
+            if (property != null
+                    && properties.containsKey(property)
+                    && !sources.supplies(option)
+                    && sources.property(property).isPresent()) {
+                warnings.add(
+                        "%s (%s) has no effect; use %s"
+                                .formatted(
+                                        property,
+                                        Definition.variableOf(property),
+                                        option.longestName()));
+            }
+        });
         return warnings;
     }
 
@@ -206,10 +205,8 @@ public final class ServeOptions {
             // LYNSE_DATA_DIR belongs to both a flag and a YAML key.
             boolean isOwn =
                     options.keySet().stream()
-                            .allMatch(
-                                    other ->
-                                            Collections.disjoint(
-                                                    other.variables(), setting.variables()));
+                            .allMatch(other ->
+                                    Collections.disjoint(other.variables(), setting.variables()));
             return isOwn ? sources.withoutFlag(setting) : Optional.empty();
         }
         Object value = sources.supplies(option) ? option.getValue() : null;
@@ -224,20 +221,19 @@ public final class ServeOptions {
     /** Returns the text of each flag's effective value, without secrets. It is empty if unset. */
     public Map<Definition, String> printableValues() {
         var texts = new LinkedHashMap<Definition, String>();
-        options.forEach(
-                (setting, option) -> {
-                    Object value = option.getValue();
-                    if (value == null && setting.setting().defaultText().isEmpty()) {
-                        value = setting.defaultValue();
-                        if (value != null && setting.syntax() == Syntax.SECONDS) {
-                            value = Double.valueOf(value.toString());
-                        }
-                    }
-                    String text = value == null || isEmpty(value) ? "" : value.toString();
-                    // A URL can contain a password or a token.
-                    boolean hides = setting.setting().secret() || text.matches("\\w+://.*[@?].*");
-                    texts.put(setting, hides && !text.isEmpty() ? "(set, not shown)" : text);
-                });
+        options.forEach((setting, option) -> {
+            Object value = option.getValue();
+            if (value == null && setting.setting().defaultText().isEmpty()) {
+                value = setting.defaultValue();
+                if (value != null && setting.syntax() == Syntax.SECONDS) {
+                    value = Double.valueOf(value.toString());
+                }
+            }
+            String text = value == null || isEmpty(value) ? "" : value.toString();
+            // A URL can contain a password or a token.
+            boolean hides = setting.setting().secret() || text.matches("\\w+://.*[@?].*");
+            texts.put(setting, hides && !text.isEmpty() ? "(set, not shown)" : text);
+        });
         return texts;
     }
 

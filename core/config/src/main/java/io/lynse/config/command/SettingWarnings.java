@@ -21,11 +21,8 @@ record SettingWarnings(Layout layout, Map<Definition, String> given) {
     List<String> all() {
         return AllSettings.DEFINITIONS.stream()
                 .filter(given::containsKey)
-                .flatMap(
-                        setting ->
-                                problem(setting)
-                                        .map(problem -> name(setting) + " " + problem)
-                                        .stream())
+                .flatMap(setting ->
+                        problem(setting).map(problem -> name(setting) + " " + problem).stream())
                 .toList();
     }
 

@@ -133,21 +133,13 @@ public final class Variables {
                 .matcher(value)
                 .results()
                 .map(reference -> reference.group(1))
-                .filter(
-                        name ->
-                                System.getProperty(name, environment.getOrDefault(name, ""))
-                                        .isBlank())
+                .filter(name ->
+                        System.getProperty(name, environment.getOrDefault(name, "")).isBlank())
                 // Any other name may be a part of a random key.
-                .map(
-                        name ->
-                                name.matches("[A-Z][A-Z0-9_]{2,}")
-                                        ? "the variable " + name
-                                        : "a variable")
-                .map(
-                        variable ->
-                                "the value refers to "
-                                        + variable
-                                        + ", which is unset or empty; set it")
+                .map(name ->
+                        name.matches("[A-Z][A-Z0-9_]{2,}") ? "the variable " + name : "a variable")
+                .map(variable ->
+                        "the value refers to " + variable + ", which is unset or empty; set it")
                 .findFirst();
     }
 }

@@ -83,28 +83,27 @@ public record ConfigFile(@Nullable Path path, Map<String, String> values, List<S
     }
 
     private static void put(Path path, ObjectNode from, Map<String, String> into) {
-        from.forEachEntry(
-                (key, value) -> {
-                    if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
-                        into.put(
-                                key,
-                                value.valueStream()
-                                        .map(JsonNode::asString)
-                                        .collect(Collectors.joining(",")));
-                    } else if (value.isValueNode()) {
-                        if (!value.isNull()) into.put(key, value.asString());
-                    } else if (!key.equals(SECTION)) {
-                        throw new SettingsException(
-                                "config file "
-                                        + path
-                                        + ": key '"
-                                        + key
-                                        + "' must be a text, a number, a boolean or a list"
-                                        + (value.isObject()
-                                                ? Spelling.suggestion(key, List.of(SECTION))
-                                                : " of these"));
-                    }
-                });
+        from.forEachEntry((key, value) -> {
+            if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
+                into.put(
+                        key,
+                        value.valueStream()
+                                .map(JsonNode::asString)
+                                .collect(Collectors.joining(",")));
+            } else if (value.isValueNode()) {
+                if (!value.isNull()) into.put(key, value.asString());
+            } else if (!key.equals(SECTION)) {
+                throw new SettingsException(
+                        "config file "
+                                + path
+                                + ": key '"
+                                + key
+                                + "' must be a text, a number, a boolean or a list"
+                                + (value.isObject()
+                                        ? Spelling.suggestion(key, List.of(SECTION))
+                                        : " of these"));
+            }
+        });
     }
 
     private static ConfigFile ini(Path path, String text) {

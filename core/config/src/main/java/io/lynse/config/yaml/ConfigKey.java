@@ -14,10 +14,9 @@ record ConfigKey(String path, Definition setting) {
 
     static final List<ConfigKey> ALL =
             AllSettings.DEFINITIONS.stream()
-                    .flatMap(
-                            setting ->
-                                    Stream.ofNullable(setting.yamlKey())
-                                            .map(path -> new ConfigKey(path, setting)))
+                    .flatMap(setting ->
+                            Stream.ofNullable(setting.yamlKey())
+                                    .map(path -> new ConfigKey(path, setting)))
                     .toList();
 
     /**

@@ -70,23 +70,21 @@ final class NearMisses {
         return first(KEYS, key -> Spelling.isWithin(0, path, key))
                 .or(() -> first(KEYS, key -> Spelling.isWithin(0, name, lastName(key))))
                 .or(() -> first(KEYS, key -> Spelling.isWithin(1, path, key)))
-                .or(
-                        () ->
-                                first(
-                                        SECTIONS,
-                                        section ->
-                                                Spelling.isWithin(
-                                                        lastName(section).length() < 7 ? 1 : 2,
-                                                        name,
-                                                        lastName(section))))
+                .or(() ->
+                        first(
+                                SECTIONS,
+                                section ->
+                                        Spelling.isWithin(
+                                                lastName(section).length() < 7 ? 1 : 2,
+                                                name,
+                                                lastName(section))))
                 .or(() -> synonym(name))
                 .or(() -> similarKey(name))
                 // Whatever else these two sections contain was meant to protect the node.
-                .or(
-                        () ->
-                                path.matches("(auth|tls)\\..*")
-                                        ? synonym(path.replaceFirst("\\..*", ""))
-                                        : Optional.empty());
+                .or(() ->
+                        path.matches("(auth|tls)\\..*")
+                                ? synonym(path.replaceFirst("\\..*", ""))
+                                : Optional.empty());
     }
 
     /** Returns the advice for an ignored key, to append to its warning, or an empty string. */

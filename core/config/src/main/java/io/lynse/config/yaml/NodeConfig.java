@@ -70,11 +70,10 @@ public record NodeConfig(
         Map<Definition, String> values = validatedValues(file, environment, warnings);
 
         var flags = new HashMap<String, String>();
-        values.forEach(
-                (setting, text) -> {
-                    if (!setting.flags().isEmpty())
-                        flags.put(setting.flags().getFirst().substring(2).replace('-', '_'), text);
-                });
+        values.forEach((setting, text) -> {
+            if (!setting.flags().isEmpty())
+                flags.put(setting.flags().getFirst().substring(2).replace('-', '_'), text);
+        });
         var server =
                 Definition.create(
                         ServerSettings.class, setting -> setting.parse(values.get(setting)));

@@ -65,13 +65,12 @@ public final class HostWire {
         for (String name : names) {
             roles.add(
                     HostRole.parse(name)
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "unknown node role '"
-                                                            + name
-                                                            + "'; the sender may run a newer"
-                                                            + " version")));
+                            .orElseThrow(() ->
+                                    new IllegalArgumentException(
+                                            "unknown node role '"
+                                                    + name
+                                                    + "'; the sender may run a newer"
+                                                    + " version")));
         }
         return roles;
     }

@@ -112,14 +112,13 @@ class ManyCollectionsTest {
     private static ClusterImage image(int collections) {
         var groups =
                 IntStream.range(0, 12)
-                        .mapToObj(
-                                i ->
-                                        new ShardGroupImage(
-                                                new ShardGroupId("g" + i),
-                                                new MemberImage("http://n" + i + ":1", null),
-                                                new Epoch(1),
-                                                1,
-                                                List.of()))
+                        .mapToObj(i ->
+                                new ShardGroupImage(
+                                        new ShardGroupId("g" + i),
+                                        new MemberImage("http://n" + i + ":1", null),
+                                        new Epoch(1),
+                                        1,
+                                        List.of()))
                         .toList();
         ClusterImage empty =
                 ClusterImage.initial("cluster", 4096, Durability.DEFAULT, groups)

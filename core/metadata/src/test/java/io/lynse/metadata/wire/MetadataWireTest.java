@@ -424,18 +424,17 @@ class MetadataWireTest {
                 IntStream.range(0, 4096).mapToObj(bucket -> bucket % 7 < 3 ? SG0 : SG1).toList();
         CollectionImage[] collections =
                 IntStream.range(0, 1000)
-                        .mapToObj(
-                                i ->
-                                        new CollectionImage(
-                                                new CollectionId(i + 1),
-                                                new CollectionName("db", "c" + i),
-                                                384,
-                                                ElementType.FLOAT32,
-                                                "text",
-                                                null,
-                                                "{}",
-                                                BucketTable.of(shuffled),
-                                                i))
+                        .mapToObj(i ->
+                                new CollectionImage(
+                                        new CollectionId(i + 1),
+                                        new CollectionName("db", "c" + i),
+                                        384,
+                                        ElementType.FLOAT32,
+                                        "text",
+                                        null,
+                                        "{}",
+                                        BucketTable.of(shuffled),
+                                        i))
                         .toArray(CollectionImage[]::new);
         assertThat(ImageWire.image(image(collections)).getSerializedSize())
                 .isBetween(8_000_000, 16 << 20);

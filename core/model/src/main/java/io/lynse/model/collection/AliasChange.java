@@ -50,15 +50,14 @@ public record AliasChange(String database, List<AliasAction> actions) {
     /** Returns the {@link FormatLevel} that is needed to store this change. */
     public FormatLevel formatLevel() {
         return actions.stream()
-                .flatMap(
-                        action ->
-                                switch (action) {
-                                    case AliasAction.Create create ->
-                                            Stream.of(create.alias(), create.collection());
-                                    case AliasAction.Delete delete -> Stream.of(delete.alias());
-                                    case AliasAction.Rename rename ->
-                                            Stream.of(rename.alias(), rename.newAlias());
-                                })
+                .flatMap(action ->
+                        switch (action) {
+                            case AliasAction.Create create ->
+                                    Stream.of(create.alias(), create.collection());
+                            case AliasAction.Delete delete -> Stream.of(delete.alias());
+                            case AliasAction.Rename rename ->
+                                    Stream.of(rename.alias(), rename.newAlias());
+                        })
                 .map(Names::formatLevel)
                 .reduce(FormatLevel.ROW_CHANGES, FormatLevel::max);
     }
@@ -131,19 +130,17 @@ public record AliasChange(String database, List<AliasAction> actions) {
         Map<String, List<String>> after = byCollection(applyTo(aliases));
         before.keySet().forEach(collection -> after.putIfAbsent(collection, List.of()));
         var changed = new LinkedHashMap<CollectionName, List<String>>();
-        after.forEach(
-                (collection, names) -> {
-                    if (!names.equals(before.get(collection)))
-                        changed.put(new CollectionName(database, collection), names);
-                });
+        after.forEach((collection, names) -> {
+            if (!names.equals(before.get(collection)))
+                changed.put(new CollectionName(database, collection), names);
+        });
         return changed;
     }
 
     private static Map<String, List<String>> byCollection(SortedMap<String, String> aliases) {
         var grouped = new TreeMap<String, List<String>>();
-        aliases.forEach(
-                (alias, collection) ->
-                        grouped.computeIfAbsent(collection, _ -> new ArrayList<>()).add(alias));
+        aliases.forEach((alias, collection) ->
+                grouped.computeIfAbsent(collection, _ -> new ArrayList<>()).add(alias));
         return grouped;
     }
 
@@ -161,12 +158,11 @@ public record AliasChange(String database, List<AliasAction> actions) {
     public static Optional<Capacity> fullestDatabase(Map<String, Integer> aliasCounts) {
         return aliasCounts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .map(
-                        most ->
-                                new Capacity(
-                                        LimitedResource.ALIASES,
-                                        most.getKey(),
-                                        most.getValue(),
-                                        ALIASES_MAX));
+                .map(most ->
+                        new Capacity(
+                                LimitedResource.ALIASES,
+                                most.getKey(),
+                                most.getValue(),
+                                ALIASES_MAX));
     }
 }

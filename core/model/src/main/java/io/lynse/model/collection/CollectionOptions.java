@@ -90,9 +90,8 @@ public final class CollectionOptions {
         if ("".equals(set.get(EXPIRE_FIELD))) set.putIfAbsent(EXPIRE_AFTER, "");
         List<String> remove = NAMES.stream().filter(name -> "".equals(set.get(name))).toList();
         remove.forEach(set::remove);
-        set.replaceAll(
-                (name, value) ->
-                        VALIDATORS.getOrDefault(name, UnaryOperator.identity()).apply(value));
+        set.replaceAll((name, value) ->
+                VALIDATORS.getOrDefault(name, UnaryOperator.identity()).apply(value));
         String expireField =
                 requested.getOrDefault(EXPIRE_FIELD, current.getOrDefault(EXPIRE_FIELD, ""));
         if (set.containsKey(EXPIRE_AFTER) && expireField.isEmpty()) {
@@ -119,22 +118,21 @@ public final class CollectionOptions {
 
     /** Rejects a property that may be meant as the duration of a rule that has none. */
     private static void rejectIgnoredLifetime(Map<String, String> requested) {
-        requested.forEach(
-                (key, value) -> {
-                    if (NAMES.contains(key) || key.equals(CollectionProperties.EXPIRY_HOLD)) return;
-                    // The Qdrant-compatible API keeps its settings in these properties.
-                    if (key.startsWith("qdrant.")) return;
-                    if (IndexProperties.isNative(key)) return;
-                    if (!LIFETIME_NAME.matcher(key).find() && !isDuration(value)) return;
-                    throw new LynseException(
-                            LynseError.invalid(
-                                    key,
-                                    "the property `"
-                                            + key
-                                            + "` has no effect on expiry. Send the duration as"
-                                            + " expire_after, or set the property in a separate"
-                                            + " request."));
-                });
+        requested.forEach((key, value) -> {
+            if (NAMES.contains(key) || key.equals(CollectionProperties.EXPIRY_HOLD)) return;
+            // The Qdrant-compatible API keeps its settings in these properties.
+            if (key.startsWith("qdrant.")) return;
+            if (IndexProperties.isNative(key)) return;
+            if (!LIFETIME_NAME.matcher(key).find() && !isDuration(value)) return;
+            throw new LynseException(
+                    LynseError.invalid(
+                            key,
+                            "the property `"
+                                    + key
+                                    + "` has no effect on expiry. Send the duration as"
+                                    + " expire_after, or set the property in a separate"
+                                    + " request."));
+        });
     }
 
     private static boolean isDuration(String text) {

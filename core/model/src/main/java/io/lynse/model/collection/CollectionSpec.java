@@ -78,9 +78,8 @@ public record CollectionSpec(
      */
     public void requireValid() {
         validationError()
-                .ifPresent(
-                        error -> {
-                            throw new LynseException(error);
-                        });
+                .ifPresent(error -> {
+                    throw new LynseException(error);
+                });
     }
 }

@@ -142,11 +142,10 @@ public final class FieldWriter {
 
     void object(Map<String, ? extends @Nullable Object> values) {
         int offset = begin();
-        values.forEach(
-                (name, value) -> {
-                    name(name);
-                    value(value);
-                });
+        values.forEach((name, value) -> {
+            name(name);
+            value(value);
+        });
         end(offset, values.size());
     }
 

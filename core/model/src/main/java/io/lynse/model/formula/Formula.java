@@ -77,11 +77,10 @@ public record Formula(Term root) {
     /** Returns whether the formula uses max, min or acosh, which release 0.6.0 refuses. */
     public boolean usesNewerOperators() {
         return terms().stream()
-                .anyMatch(
-                        term ->
-                                term instanceof Term.Extremum
-                                        || (term instanceof Term.Unary unary
-                                                && unary.function() == Term.Unary.Function.ACOSH));
+                .anyMatch(term ->
+                        term instanceof Term.Extremum
+                                || (term instanceof Term.Unary unary
+                                        && unary.function() == Term.Unary.Function.ACOSH));
     }
 
     private static void collect(Term term, int depth, Size size, List<Term> into) {

@@ -91,10 +91,8 @@ public record IndexMode(String text, Family family, Metric metric) {
         Matcher metric = METRIC.matcher(rest);
         if (!metric.lookingAt()) return Optional.empty();
         return Metric.named(metric.group())
-                .map(
-                        found ->
-                                new IndexMode(
-                                        dash < 0 ? name + "-IP" : input.strip(), family, found));
+                .map(found ->
+                        new IndexMode(dash < 0 ? name + "-IP" : input.strip(), family, found));
     }
 
     /**

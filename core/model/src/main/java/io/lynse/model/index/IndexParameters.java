@@ -22,19 +22,18 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
 
     public IndexParameters {
         var checked = new EnumMap<IndexParameter, Number>(IndexParameter.class);
-        values.forEach(
-                (parameter, value) -> {
-                    if (!parameter.allows(value)) {
-                        throw new IllegalArgumentException(parameter.requirement() + ": " + value);
-                    }
-                    // A cleared flag is the default, so that it needs no newer format version.
-                    if (parameter.isFlag() && value.intValue() == 0) return;
-                    checked.put(
-                            parameter,
-                            parameter.isInteger()
-                                    ? (Number) value.intValue()
-                                    : (Number) value.doubleValue());
-                });
+        values.forEach((parameter, value) -> {
+            if (!parameter.allows(value)) {
+                throw new IllegalArgumentException(parameter.requirement() + ": " + value);
+            }
+            // A cleared flag is the default, so that it needs no newer format version.
+            if (parameter.isFlag() && value.intValue() == 0) return;
+            checked.put(
+                    parameter,
+                    parameter.isInteger()
+                            ? (Number) value.intValue()
+                            : (Number) value.doubleValue());
+        });
         values = Collections.unmodifiableMap(checked);
     }
 
@@ -48,27 +47,21 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     public static IndexParameters of(
             IndexMode mode, Map<String, ? extends @Nullable Object> given) {
         var values = new EnumMap<IndexParameter, Number>(IndexParameter.class);
-        given.forEach(
-                (name, value) -> {
-                    IndexParameter parameter =
-                            IndexParameter.named(name)
-                                    .orElseThrow(
-                                            () ->
-                                                    invalid(
-                                                            name,
-                                                            "unknown index parameter '"
-                                                                    + name
-                                                                    + "'"));
-                    if (value == null || !parameter.appliesTo(mode.family())) return;
-                    if (parameter.isFlag() && value instanceof Boolean set) {
-                        values.put(parameter, set ? 1 : 0);
-                        return;
-                    }
-                    if (!parameter.allows(value)) {
-                        throw invalid(name, parameter.requirement() + ": " + value);
-                    }
-                    values.put(parameter, (Number) value);
-                });
+        given.forEach((name, value) -> {
+            IndexParameter parameter =
+                    IndexParameter.named(name)
+                            .orElseThrow(
+                                    () -> invalid(name, "unknown index parameter '" + name + "'"));
+            if (value == null || !parameter.appliesTo(mode.family())) return;
+            if (parameter.isFlag() && value instanceof Boolean set) {
+                values.put(parameter, set ? 1 : 0);
+                return;
+            }
+            if (!parameter.allows(value)) {
+                throw invalid(name, parameter.requirement() + ": " + value);
+            }
+            values.put(parameter, (Number) value);
+        });
         return new IndexParameters(values);
     }
 

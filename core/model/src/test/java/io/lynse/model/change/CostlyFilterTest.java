@@ -64,15 +64,14 @@ class CostlyFilterTest {
     }
 
     private static void assertFailsWith(RowId costly, Class<? extends LynseError> error) {
-        assertThatThrownBy(
-                        () ->
-                                CostlyFilter.writeInParts(
-                                        Ids.range(0, 4),
-                                        part -> {
-                                            if (part.toList().contains(costly))
-                                                throw CostlyFilter.refusal();
-                                            return part.size();
-                                        }))
+        assertThatThrownBy(() ->
+                        CostlyFilter.writeInParts(
+                                Ids.range(0, 4),
+                                part -> {
+                                    if (part.toList().contains(costly))
+                                        throw CostlyFilter.refusal();
+                                    return part.size();
+                                }))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed -> assertThat(failed.error()).isInstanceOf(error));

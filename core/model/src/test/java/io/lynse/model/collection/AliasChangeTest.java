@@ -84,10 +84,8 @@ class AliasChangeTest {
     @Test
     void theNumberOfActionsIsLimited() {
         for (int count : new int[] {0, AliasChange.ACTIONS_MAX + 1}) {
-            assertThatThrownBy(
-                            () ->
-                                    new AliasChange(
-                                            "db", Collections.nCopies(count, new Delete("a"))))
+            assertThatThrownBy(() ->
+                            new AliasChange("db", Collections.nCopies(count, new Delete("a"))))
                     .isInstanceOf(LynseException.class);
         }
     }

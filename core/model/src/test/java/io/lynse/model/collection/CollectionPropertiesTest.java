@@ -64,14 +64,13 @@ class CollectionPropertiesTest {
                         List.of(field("a", 1), field("a", 1)),
                         List.of(field("default", 1)),
                         List.of(field("a", 0)))) {
-            assertRejected(
-                    () ->
-                            new CollectionDefinition(
-                                    new CollectionSpec(1, ElementType.FLOAT32, null),
-                                    IndexMode.DEFAULT,
-                                    IndexParameters.NONE,
-                                    fields,
-                                    Map.of()));
+            assertRejected(() ->
+                    new CollectionDefinition(
+                            new CollectionSpec(1, ElementType.FLOAT32, null),
+                            IndexMode.DEFAULT,
+                            IndexParameters.NONE,
+                            fields,
+                            Map.of()));
         }
     }
 

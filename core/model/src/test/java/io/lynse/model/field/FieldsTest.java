@@ -111,10 +111,9 @@ class FieldsTest {
                         "a\uDC00b",
                         Map.of("\uDBFF", 1));
         assertThat(values)
-                .allSatisfy(
-                        value ->
-                                assertThatThrownBy(() -> Fields.of(Map.of("a", value)))
-                                        .isInstanceOf(FieldFormatException.class));
+                .allSatisfy(value ->
+                        assertThatThrownBy(() -> Fields.of(Map.of("a", value)))
+                                .isInstanceOf(FieldFormatException.class));
     }
 
     @Test

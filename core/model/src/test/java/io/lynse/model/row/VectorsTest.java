@@ -73,13 +73,8 @@ class VectorsTest {
         assertThatThrownBy(() -> new Vectors(2, 2, ElementType.FLOAT32, ByteBuffer.allocate(15)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Expected 16 bytes, got 15");
-        assertThatThrownBy(
-                        () ->
-                                new Vectors(
-                                        1 << 30,
-                                        1 << 30,
-                                        ElementType.FLOAT32,
-                                        ByteBuffer.allocate(0)))
+        assertThatThrownBy(() ->
+                        new Vectors(1 << 30, 1 << 30, ElementType.FLOAT32, ByteBuffer.allocate(0)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Vectors(-1, 0, ElementType.FLOAT32, ByteBuffer.allocate(0)))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -209,10 +209,8 @@ public final class BackupCatalog {
         String name = nameOf(reference);
         List<String> owners =
                 owners(name).stream()
-                        .filter(
-                                cluster ->
-                                        reference.equals(name)
-                                                || reference.equals(cluster + "/" + name))
+                        .filter(cluster ->
+                                reference.equals(name) || reference.equals(cluster + "/" + name))
                         .toList();
         if (owners.size() == 1) return owners.getFirst();
         if (owners.isEmpty()) throw notFound(reference);

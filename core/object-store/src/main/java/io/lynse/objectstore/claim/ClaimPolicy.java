@@ -32,11 +32,8 @@ public final class ClaimPolicy {
         public static List<Claim> parse(List<String> names) {
             return names.stream()
                     .filter(name -> name.matches("0\\d{18}-.+"))
-                    .map(
-                            name ->
-                                    new Claim(
-                                            Long.parseLong(name.substring(0, 19)),
-                                            name.substring(20)))
+                    .map(name ->
+                            new Claim(Long.parseLong(name.substring(0, 19)), name.substring(20)))
                     .toList();
         }
     }

@@ -184,10 +184,9 @@ final class DirectoryClaim {
         return created.isAfter(times.lastModifiedTime().toInstant().plusSeconds(1))
                 && new BucketReader(store)
                         .clusters().stream()
-                                .anyMatch(
-                                        each ->
-                                                each.cluster().equals(cluster)
-                                                        && each.lastUpload().isBefore(created));
+                                .anyMatch(each ->
+                                        each.cluster().equals(cluster)
+                                                && each.lastUpload().isBefore(created));
     }
 
     private void renew(

@@ -92,10 +92,8 @@ public final class BucketReader {
             newest.stream()
                     .map(ObjectInfo::modified)
                     .max(Comparator.naturalOrder())
-                    .ifPresent(
-                            time ->
-                                    clusters.add(
-                                            new StoredCluster(cluster, time, origin(cluster))));
+                    .ifPresent(time ->
+                            clusters.add(new StoredCluster(cluster, time, origin(cluster))));
         }
         return clusters;
     }
@@ -115,13 +113,12 @@ public final class BucketReader {
         if (info == null) return null;
         return ifReadable(() -> restorePlan(cluster))
                 .map(StoredRestorePlan::source)
-                .map(
-                        source ->
-                                new ClusterOrigin(
-                                        source.cluster(),
-                                        source.name(),
-                                        info.modified(),
-                                        hasDiverged(cluster, source)))
+                .map(source ->
+                        new ClusterOrigin(
+                                source.cluster(),
+                                source.name(),
+                                info.modified(),
+                                hasDiverged(cluster, source)))
                 .orElse(null);
     }
 
@@ -138,11 +135,10 @@ public final class BucketReader {
         }
         if (!uploaded || source.name().equals(LATEST_STATE)) return false;
         return !source.manifests().stream()
-                .allMatch(
-                        each ->
-                                restorePointInfo(source.cluster(), each.group())
-                                        .filter(newest -> newest.key().equals(each.key()))
-                                        .isPresent());
+                .allMatch(each ->
+                        restorePointInfo(source.cluster(), each.group())
+                                .filter(newest -> newest.key().equals(each.key()))
+                                .isPresent());
     }
 
     /** Returns the groups that have at least one object. */
@@ -507,11 +503,8 @@ public final class BucketReader {
 
     private Stream<ObjectInfo> newestFirst(String prefix, Class<? extends BucketKey> kind) {
         return store.list(prefix).reversed().stream()
-                .filter(
-                        info ->
-                                BucketLayout.parse(info.key())
-                                        .filter(kind::isInstance)
-                                        .isPresent());
+                .filter(info ->
+                        BucketLayout.parse(info.key()).filter(kind::isInstance).isPresent());
     }
 
     private <T> Optional<T> readIfExists(

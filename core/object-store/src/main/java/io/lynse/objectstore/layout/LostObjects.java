@@ -61,11 +61,10 @@ public final class LostObjects {
             ManifestFile first = files.getFirst();
             String others = files.size() == 1 ? "" : " and " + (files.size() - 1) + " more";
             finder.check(first.object(), "the file " + first.file().path() + others)
-                    .or(
-                            () ->
-                                    manifest.unreadLists().contains(first)
-                                            ? Optional.of(finder.unreadable(first))
-                                            : Optional.empty())
+                    .or(() ->
+                            manifest.unreadLists().contains(first)
+                                    ? Optional.of(finder.unreadable(first))
+                                    : Optional.empty())
                     .ifPresent(lost::add);
         }
         return lost;

@@ -35,11 +35,10 @@ public record StoredCluster(String cluster, Instant lastUpload, @Nullable Cluste
     public static List<StoredCluster> current(List<StoredCluster> clusters) {
         Set<String> ids = clusters.stream().map(StoredCluster::cluster).collect(Collectors.toSet());
         return clusters.stream()
-                .filter(
-                        each ->
-                                each.origin == null
-                                        || each.origin.diverged()
-                                        || !ids.contains(each.origin.source()))
+                .filter(each ->
+                        each.origin == null
+                                || each.origin.diverged()
+                                || !ids.contains(each.origin.source()))
                 .sorted(Comparator.comparing(StoredCluster::lastUpload).reversed())
                 .toList();
     }

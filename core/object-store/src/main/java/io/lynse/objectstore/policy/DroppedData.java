@@ -68,10 +68,8 @@ public record DroppedData(
             // One object can hold the files of several collections.
             restorePoint
                     .files()
-                    .forEach(
-                            file ->
-                                    dropped.merge(
-                                            file.key(), isDropped(file), Boolean::logicalAnd));
+                    .forEach(file ->
+                            dropped.merge(file.key(), isDropped(file), Boolean::logicalAnd));
         }
         return (key, info) ->
                 switch (key) {

@@ -38,13 +38,10 @@ public final class EpochHandover {
         return new BucketReader(store)
                 .epochs(cluster, group).stream()
                         .filter(epoch -> epoch.compareTo(own) > 0)
-                        .flatMap(
-                                epoch ->
-                                        store
-                                                .list(
-                                                        BucketLayout.claimsPrefix(
-                                                                cluster, group, epoch))
-                                                .stream())
+                        .flatMap(epoch ->
+                                store
+                                        .list(BucketLayout.claimsPrefix(cluster, group, epoch))
+                                        .stream())
                         .map(ObjectStore.ObjectInfo::key)
                         .findFirst();
     }

@@ -123,11 +123,10 @@ public final class UploadPlan {
         // similar age together.
         List<ManifestFile> live =
                 files.stream()
-                        .filter(
-                                each ->
-                                        !each.isCatalog()
-                                                && !missingKeys.contains(each.key())
-                                                && added.contains(each.file()))
+                        .filter(each ->
+                                !each.isCatalog()
+                                        && !missingKeys.contains(each.key())
+                                        && added.contains(each.file()))
                         .sorted(Comparator.comparing(ManifestFile::key))
                         .toList();
         live.forEach(each -> added.remove(each.file()));
@@ -247,12 +246,11 @@ public final class UploadPlan {
                                         .thenComparingLong(ManifestFile::offset))
                         .toList();
         return StoredManifest.byObject(missing).stream()
-                .map(
-                        object ->
-                                new PlannedObject(
-                                        object.getFirst().key(),
-                                        object.getFirst().objectBytes(),
-                                        object.stream().map(ManifestFile::file).toList()))
+                .map(object ->
+                        new PlannedObject(
+                                object.getFirst().key(),
+                                object.getFirst().objectBytes(),
+                                object.stream().map(ManifestFile::file).toList()))
                 .toList();
     }
 

@@ -28,21 +28,17 @@ public final class LossReports {
     /** Logs and stores a list, unless it is empty. */
     public static void record(ObjectStore store, String key, List<String> losses) {
 
-        losses.forEach(
-                loss ->
-                        log.atWarn()
-                                .addKeyValue("missing", loss)
-                                .log("data is missing from the restore"));
+        losses.forEach(loss ->
+                log.atWarn().addKeyValue("missing", loss).log("data is missing from the restore"));
         put(store, key, losses);
     }
 
     /** Logs and stores the notices about collections that were dropped after a checkpoint. */
     public static void recordLateDrops(ObjectStore store, String cluster, List<String> notices) {
-        notices.forEach(
-                notice ->
-                        log.atWarn()
-                                .addKeyValue("dropped", notice)
-                                .log("the restore includes only a part of a drop"));
+        notices.forEach(notice ->
+                log.atWarn()
+                        .addKeyValue("dropped", notice)
+                        .log("the restore includes only a part of a drop"));
         put(store, BucketLayout.lateDrops(cluster), notices);
     }
 

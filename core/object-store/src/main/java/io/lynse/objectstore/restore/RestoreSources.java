@@ -83,13 +83,8 @@ public final class RestoreSources {
 
     static String describe(List<StoredCluster> clusters) {
         return clusters.stream()
-                .map(
-                        each ->
-                                "cluster "
-                                        + each.cluster()
-                                        + " (last upload "
-                                        + each.lastUpload()
-                                        + ")")
+                .map(each ->
+                        "cluster " + each.cluster() + " (last upload " + each.lastUpload() + ")")
                 .collect(Collectors.joining(", "));
     }
 
@@ -116,28 +111,22 @@ public final class RestoreSources {
                         .toList();
         List<StoredBackup> found =
                 clusters.stream()
-                        .flatMap(
-                                cluster ->
-                                        reader
-                                                .backup(cluster, name)
-                                                .or(
-                                                        () ->
-                                                                slash >= 0
-                                                                                && name.equals(
-                                                                                        BucketReader
-                                                                                                .LATEST_STATE)
-                                                                        ? latestState(cluster, now)
-                                                                        : Optional.empty())
-                                                .stream())
+                        .flatMap(cluster ->
+                                reader
+                                        .backup(cluster, name)
+                                        .or(() ->
+                                                slash >= 0 && name.equals(BucketReader.LATEST_STATE)
+                                                        ? latestState(cluster, now)
+                                                        : Optional.empty())
+                                        .stream())
                         .toList();
         if (found.size() == 1) return found.getFirst();
         if (found.isEmpty()) {
             List<String> names =
                     all.stream()
-                            .flatMap(
-                                    cluster ->
-                                            reader.backupNames(cluster).stream()
-                                                    .map(each -> cluster + "/" + each))
+                            .flatMap(cluster ->
+                                    reader.backupNames(cluster).stream()
+                                            .map(each -> cluster + "/" + each))
                             .toList();
             throw refused(
                     store.locate("")
@@ -163,13 +152,12 @@ public final class RestoreSources {
         return current.stream()
                 .findFirst()
                 .flatMap(only -> latestState(only.cluster(), now))
-                .orElseThrow(
-                        () ->
-                                refused(
-                                        store.locate("")
-                                                + " has nothing to restore; check the bucket and"
-                                                + " the prefix, or remove --restore-from-bucket to"
-                                                + " start without data"));
+                .orElseThrow(() ->
+                        refused(
+                                store.locate("")
+                                        + " has nothing to restore; check the bucket and"
+                                        + " the prefix, or remove --restore-from-bucket to"
+                                        + " start without data"));
     }
 
     private Optional<StoredBackup> latestState(String cluster, Instant now) {
@@ -216,10 +204,8 @@ public final class RestoreSources {
     public boolean isSuperseded(StoredImage image) {
         return store.list(BucketLayout.imagesPrefix(image.cluster())).stream()
                 .map(ObjectStore.ObjectInfo::key)
-                .anyMatch(
-                        key ->
-                                key.compareTo(image.key()) > 0
-                                        && BucketLayout.parse(key).isPresent());
+                .anyMatch(key ->
+                        key.compareTo(image.key()) > 0 && BucketLayout.parse(key).isPresent());
     }
 
     /**

@@ -115,14 +115,12 @@ public final class S3ObjectStore implements ObjectStore {
                         .serviceConfiguration(
                                 s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                         .httpClient(http)
-                        .overrideConfiguration(
-                                all ->
-                                        all.apiCallTimeout(CALL_TIMEOUT)
-                                                .retryStrategy(
-                                                        AwsRetryStrategy.standardRetryStrategy()
-                                                                .toBuilder()
-                                                                .maxAttempts(ATTEMPTS)
-                                                                .build()));
+                        .overrideConfiguration(all ->
+                                all.apiCallTimeout(CALL_TIMEOUT)
+                                        .retryStrategy(
+                                                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                                        .maxAttempts(ATTEMPTS)
+                                                        .build()));
         if (settings.endpoint() != null) builder.endpointOverride(settings.endpoint());
         client = builder.build();
     }

@@ -145,11 +145,10 @@ class SweepPolicyTest {
         policy.addRoots(group, key -> Objects.requireNonNull(byKey.get(key)));
         policy.pin(BACKUP);
         return listing.stream()
-                .filter(
-                        info ->
-                                BucketLayout.parse(info.key())
-                                        .filter(key -> policy.isGarbage(key, info))
-                                        .isPresent())
+                .filter(info ->
+                        BucketLayout.parse(info.key())
+                                .filter(key -> policy.isGarbage(key, info))
+                                .isPresent())
                 .toList();
     }
 

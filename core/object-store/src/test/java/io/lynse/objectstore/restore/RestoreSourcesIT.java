@@ -125,16 +125,13 @@ class RestoreSourcesIT {
         var epoch = new Epoch(1);
         List<ManifestFile> files =
                 Stream.of(collection, Long.MAX_VALUE)
-                        .map(
-                                id ->
-                                        new CheckpointFileInfo(
-                                                "collections/" + id + "/segments_1", 0, 0, 0))
-                        .map(
-                                file ->
-                                        new ManifestFile(
-                                                file,
-                                                BucketLayout.file(
-                                                        cluster, GROUP, epoch, serial, file)))
+                        .map(id ->
+                                new CheckpointFileInfo(
+                                        "collections/" + id + "/segments_1", 0, 0, 0))
+                        .map(file ->
+                                new ManifestFile(
+                                        file,
+                                        BucketLayout.file(cluster, GROUP, epoch, serial, file)))
                         .toList();
         var manifest =
                 new StoredManifest(

@@ -63,21 +63,19 @@ class MinioStoreE2E extends S3StoreContract {
                     .containsEntry("objects", 1)
                     .containsEntry("versioned_bucket", false);
 
-            client.putBucketVersioning(
-                    request ->
-                            request.bucket("versioned")
-                                    .versioningConfiguration(
-                                            v -> v.status(BucketVersioningStatus.ENABLED)));
+            client.putBucketVersioning(request ->
+                    request.bucket("versioned")
+                            .versioningConfiguration(
+                                    v -> v.status(BucketVersioningStatus.ENABLED)));
             bucket.put(BucketLayout.image("c", 3), BYTES);
             assertThat(sweep.run("c", later, _ -> {}).result())
                     .containsEntry("objects", 1)
                     .containsEntry("versioned_bucket", true);
 
-            client.putBucketVersioning(
-                    request ->
-                            request.bucket("versioned")
-                                    .versioningConfiguration(
-                                            v -> v.status(BucketVersioningStatus.SUSPENDED)));
+            client.putBucketVersioning(request ->
+                    request.bucket("versioned")
+                            .versioningConfiguration(
+                                    v -> v.status(BucketVersioningStatus.SUSPENDED)));
             bucket.put(BucketLayout.image("c", 4), BYTES);
             assertThat(sweep.run("c", later, _ -> {}).result())
                     .containsEntry("objects", 1)

@@ -240,13 +240,12 @@ class S3TransportIT {
                                                     UTF_8))
                                     .results()
                                     .map(key -> key.group())
-                                    .map(
-                                            key ->
-                                                    key.contains("k1499")
-                                                            ? "<Error>"
-                                                                    + key
-                                                                    + "<Code>AccessDenied</Code></Error>"
-                                                            : "<Deleted>" + key + "</Deleted>")
+                                    .map(key ->
+                                            key.contains("k1499")
+                                                    ? "<Error>"
+                                                            + key
+                                                            + "<Code>AccessDenied</Code></Error>"
+                                                    : "<Deleted>" + key + "</Deleted>")
                                     .collect(Collectors.joining());
                     reply(exchange, 200, "<DeleteResult>" + results + "</DeleteResult>");
                 };
@@ -279,17 +278,16 @@ class S3TransportIT {
     @Test
     void anotherCaOrHostNameIsRejected() {
         Map.of("127.0.0.1", unrelated, "localhost", authority)
-                .forEach(
-                        (host, ca) -> {
-                            try (ObjectStore other =
-                                    open(host, ca.certificate(), S3HttpClient.STALL_TIMEOUT)) {
-                                assertFails(
-                                        () -> other.put("key", BYTES),
-                                        StoreFailure.UNAVAILABLE,
-                                        host,
-                                        "storage.s3_ca_bundle");
-                            }
-                        });
+                .forEach((host, ca) -> {
+                    try (ObjectStore other =
+                            open(host, ca.certificate(), S3HttpClient.STALL_TIMEOUT)) {
+                        assertFails(
+                                () -> other.put("key", BYTES),
+                                StoreFailure.UNAVAILABLE,
+                                host,
+                                "storage.s3_ca_bundle");
+                    }
+                });
         assertThat(requests).isEmpty();
     }
 

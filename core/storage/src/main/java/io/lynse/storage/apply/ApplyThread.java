@@ -187,23 +187,21 @@ public final class ApplyThread implements DurabilityListener {
     /** Runs a task on the apply thread between two entries, and waits for it. */
     public void runBetweenEntries(Runnable task) {
         var done = new CompletableFuture<@Nullable Void>();
-        updateAndSignal(
-                () -> {
-                    if (stopping) {
-                        throw new LynseException(
-                                new LynseError.Unavailable(
-                                        "the node is stopping", WritePipeline.RETRY_AFTER));
-                    }
-                    tasks.add(
-                            () -> {
-                                try {
-                                    task.run();
-                                    done.complete(null);
-                                } catch (Throwable failed) {
-                                    done.completeExceptionally(failed);
-                                }
-                            });
-                });
+        updateAndSignal(() -> {
+            if (stopping) {
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "the node is stopping", WritePipeline.RETRY_AFTER));
+            }
+            tasks.add(() -> {
+                try {
+                    task.run();
+                    done.complete(null);
+                } catch (Throwable failed) {
+                    done.completeExceptionally(failed);
+                }
+            });
+        });
         done.join();
     }
 
@@ -214,11 +212,10 @@ public final class ApplyThread implements DurabilityListener {
      * @param last the LSN up to which all entries will become durable
      */
     void stop(Lsn last) {
-        updateAndSignal(
-                () -> {
-                    stopping = true;
-                    commitTracker.stopAt(last);
-                });
+        updateAndSignal(() -> {
+            stopping = true;
+            commitTracker.stopAt(last);
+        });
         try {
             thread.join();
         } catch (InterruptedException interrupted) {

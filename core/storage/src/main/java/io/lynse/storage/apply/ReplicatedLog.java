@@ -72,14 +72,11 @@ public final class ReplicatedLog {
      * before the call become durable and committed. Blocks on disk I/O.
      */
     public void setCommitRule(CommitRule rule) {
-        pipeline.runExclusively(
-                () -> {
-                    wal.sync(wal.lastLsn()).join();
-                    applyThread.runBetweenEntries(
-                            () ->
-                                    applyThread.updateAndSignal(
-                                            () -> commitTracker.changeRule(rule)));
-                });
+        pipeline.runExclusively(() -> {
+            wal.sync(wal.lastLsn()).join();
+            applyThread.runBetweenEntries(
+                    () -> applyThread.updateAndSignal(() -> commitTracker.changeRule(rule)));
+        });
     }
 
     /** Returns the LSN of the first readable entry, or the next LSN if there is none. */
@@ -282,18 +279,14 @@ public final class ReplicatedLog {
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void commitUpTo(Lsn lsn) {
-        pipeline.runExclusively(
-                () -> {
-                    requireExternalCommitRule();
-                    if (lsn.compareTo(wal.lastLsn()) > 0) {
-                        throw new IllegalArgumentException(
-                                "entry "
-                                        + lsn
-                                        + " is not in the log, which ends at "
-                                        + wal.lastLsn());
-                    }
-                    applyThread.updateAndSignal(() -> commitTracker.reportedCommit(lsn));
-                });
+        pipeline.runExclusively(() -> {
+            requireExternalCommitRule();
+            if (lsn.compareTo(wal.lastLsn()) > 0) {
+                throw new IllegalArgumentException(
+                        "entry " + lsn + " is not in the log, which ends at " + wal.lastLsn());
+            }
+            applyThread.updateAndSignal(() -> commitTracker.reportedCommit(lsn));
+        });
     }
 
     /**
@@ -305,21 +298,20 @@ public final class ReplicatedLog {
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void truncateFrom(Lsn lsn) {
-        pipeline.runExclusively(
-                () -> {
-                    requireExternalCommitRule();
-                    Lsn committed = applyThread.readUnderLock(commitTracker::knownCommitted);
-                    if (lsn.compareTo(committed) <= 0) {
-                        throw new IllegalArgumentException(
-                                "cannot truncate from "
-                                        + lsn
-                                        + ": entries up to "
-                                        + committed
-                                        + " are committed");
-                    }
-                    wal.truncateFrom(lsn);
-                    applyThread.truncated(lsn);
-                });
+        pipeline.runExclusively(() -> {
+            requireExternalCommitRule();
+            Lsn committed = applyThread.readUnderLock(commitTracker::knownCommitted);
+            if (lsn.compareTo(committed) <= 0) {
+                throw new IllegalArgumentException(
+                        "cannot truncate from "
+                                + lsn
+                                + ": entries up to "
+                                + committed
+                                + " are committed");
+            }
+            wal.truncateFrom(lsn);
+            applyThread.truncated(lsn);
+        });
     }
 
     /**

@@ -283,13 +283,12 @@ public final class DataDirectory implements AutoCloseable {
         try (Stream<Path> files = Files.list(path)) {
             Optional<String> foreign =
                     files.map(file -> file.getFileName().toString())
-                            .filter(
-                                    name ->
-                                            !name.startsWith(".")
-                                                    && !name.equals("lost+found")
-                                                    && !name.equals(SNAPSHOT_ROOT)
-                                                    && !name.startsWith(LOCK)
-                                                    && !name.startsWith(NODE_ID))
+                            .filter(name ->
+                                    !name.startsWith(".")
+                                            && !name.equals("lost+found")
+                                            && !name.equals(SNAPSHOT_ROOT)
+                                            && !name.startsWith(LOCK)
+                                            && !name.startsWith(NODE_ID))
                             .sorted()
                             .findFirst();
             if (foreign.isPresent()) {

@@ -55,11 +55,10 @@ final class GroupCommitWriter {
     void write(List<PendingFrames.Run> runs) throws IOException {
         for (PendingFrames.Run run : runs) {
             Segment segment = run.segment;
-            retryWhileDiskFull(
-                    () -> {
-                        if (segment.file == null) create(segment);
-                        Objects.requireNonNull(segment.file).write(run.content(), run.offset);
-                    });
+            retryWhileDiskFull(() -> {
+                if (segment.file == null) create(segment);
+                Objects.requireNonNull(segment.file).write(run.content(), run.offset);
+            });
             dirty.add(segment);
             writtenBytes += run.end() - run.offset;
             unsyncedBytes += run.end() - run.offset;

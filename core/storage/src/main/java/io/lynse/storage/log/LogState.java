@@ -180,11 +180,9 @@ final class LogState {
 
     List<SegmentBytes> segmentBytes() {
         return segments.stream()
-                .map(
-                        segment ->
-                                new SegmentBytes(
-                                        new Lsn(segment.header.firstWholeLsn()),
-                                        segment.header.capacity()))
+                .map(segment ->
+                        new SegmentBytes(
+                                new Lsn(segment.header.firstWholeLsn()), segment.header.capacity()))
                 .toList();
     }
 

@@ -188,15 +188,9 @@ public final class Retention {
             assert retained.from().compareTo(checkpoint) <= 0 : "recovery needs LSN " + checkpoint;
             expired =
                     pins.stream()
-                            .filter(
-                                    pin ->
-                                            retained.expired().stream()
-                                                    .anyMatch(
-                                                            hold ->
-                                                                    hold.claim()
-                                                                            .equals(
-                                                                                    pin.claim(
-                                                                                            now))))
+                            .filter(pin ->
+                                    retained.expired().stream()
+                                            .anyMatch(hold -> hold.claim().equals(pin.claim(now))))
                             .toList();
             logLaggingFollowers(retained);
         } finally {
@@ -249,12 +243,11 @@ public final class Retention {
     @GuardedBy("lock")
     private RetainedRange decide(long now) {
         var claims = new ArrayList<RetentionClaim>();
-        followers.forEach(
-                (member, acknowledged) -> {
-                    if (acknowledged.next().compareTo(usable) >= 0) {
-                        claims.add(new RetentionClaim.Follower(member, acknowledged.next()));
-                    }
-                });
+        followers.forEach((member, acknowledged) -> {
+            if (acknowledged.next().compareTo(usable) >= 0) {
+                claims.add(new RetentionClaim.Follower(member, acknowledged.next()));
+            }
+        });
         for (LogPin pin : pins) claims.add(pin.claim(now));
         return RetentionPolicy.decide(
                 new RetentionClaim.Checkpoint(needed), claims, state.segmentBytes(), limits);

@@ -62,11 +62,10 @@ final class RetryingDisk implements LogDisk {
 
     @Override
     public void syncDirectory() throws IOException {
-        retry(
-                () -> {
-                    disk.syncDirectory();
-                    return true;
-                });
+        retry(() -> {
+            disk.syncDirectory();
+            return true;
+        });
     }
 
     @Override

@@ -323,21 +323,20 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param lsn an LSN from {@link #firstLsn} to one above {@link #lastLsn}, which removes nothing
      */
     public void truncateFrom(Lsn lsn) {
-        appendLock.runExclusively(
-                () -> {
-                    if (lsn.value() < state.firstLsn() || lsn.value() > state.lastLsn() + 1) {
-                        throw new IllegalArgumentException(
-                                "cannot truncate from "
-                                        + lsn
-                                        + ": the log contains entries "
-                                        + state.firstLsn()
-                                        + " to "
-                                        + state.lastLsn());
-                    }
-                    if (lsn.value() <= state.lastLsn()) {
-                        thread.run(() -> truncator.truncateFrom(lsn.value()));
-                    }
-                });
+        appendLock.runExclusively(() -> {
+            if (lsn.value() < state.firstLsn() || lsn.value() > state.lastLsn() + 1) {
+                throw new IllegalArgumentException(
+                        "cannot truncate from "
+                                + lsn
+                                + ": the log contains entries "
+                                + state.firstLsn()
+                                + " to "
+                                + state.lastLsn());
+            }
+            if (lsn.value() <= state.lastLsn()) {
+                thread.run(() -> truncator.truncateFrom(lsn.value()));
+            }
+        });
     }
 
     /**

@@ -38,14 +38,13 @@ class QueueBudgetTest {
     void waiterAcquiresReleasedCapacity() throws Exception {
         assertThat(budget.acquire(100 * KIB, NO_WAIT)).isTrue();
         CompletableFuture<Boolean> waiting =
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            try {
-                                return budget.acquire(100 * KIB, LONG_WAIT);
-                            } catch (InterruptedException interrupted) {
-                                return false;
-                            }
-                        });
+                CompletableFuture.supplyAsync(() -> {
+                    try {
+                        return budget.acquire(100 * KIB, LONG_WAIT);
+                    } catch (InterruptedException interrupted) {
+                        return false;
+                    }
+                });
         budget.release(100 * KIB);
         assertThat(waiting.get()).isTrue();
     }
@@ -54,22 +53,20 @@ class QueueBudgetTest {
     void largeEntryIsNotStarved() throws Exception {
         assertThat(budget.acquire(50 * KIB, NO_WAIT)).isTrue();
         CompletableFuture<Boolean> large =
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            try {
-                                return budget.acquire(500 * KIB, LONG_WAIT);
-                            } catch (InterruptedException interrupted) {
-                                return false;
-                            }
-                        });
+                CompletableFuture.supplyAsync(() -> {
+                    try {
+                        return budget.acquire(500 * KIB, LONG_WAIT);
+                    } catch (InterruptedException interrupted) {
+                        return false;
+                    }
+                });
         Awaitility.await()
                 .atMost(LONG_WAIT)
-                .until(
-                        () -> {
-                            boolean overtook = budget.acquire(KIB, NO_WAIT);
-                            if (overtook) budget.release(KIB);
-                            return !overtook;
-                        });
+                .until(() -> {
+                    boolean overtook = budget.acquire(KIB, NO_WAIT);
+                    if (overtook) budget.release(KIB);
+                    return !overtook;
+                });
         budget.release(50 * KIB);
         assertThat(large.get()).isTrue();
     }

@@ -53,10 +53,9 @@ abstract class FaultyDiskLogFixture {
 
     void beforeNextOpen(Runnable task) {
         var done = new AtomicBoolean();
-        disk.beforeOpen(
-                () -> {
-                    if (done.compareAndSet(false, true)) task.run();
-                });
+        disk.beforeOpen(() -> {
+            if (done.compareAndSet(false, true)) task.run();
+        });
     }
 
     Lsn append(Epoch epoch, int bytes) {

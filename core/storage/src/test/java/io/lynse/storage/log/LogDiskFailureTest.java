@@ -136,14 +136,13 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
             List<Future<Lsn>> last = new ArrayList<>();
             for (int writer = 0; writer < 8; writer++) {
                 last.add(
-                        writers.submit(
-                                () -> {
-                                    Lsn lsn = Lsn.NONE;
-                                    for (int i = 0; i < 50; i++) {
-                                        lsn = small.append(ONE, 1, 1, ByteBuffer.allocate(3_000));
-                                    }
-                                    return small.sync(lsn).join();
-                                }));
+                        writers.submit(() -> {
+                            Lsn lsn = Lsn.NONE;
+                            for (int i = 0; i < 50; i++) {
+                                lsn = small.append(ONE, 1, 1, ByteBuffer.allocate(3_000));
+                            }
+                            return small.sync(lsn).join();
+                        }));
             }
             for (Future<Lsn> done : last) assertThat(done.get()).isNotNull();
             assertThat(small.durableLsn()).isEqualTo(new Lsn(400));

@@ -79,11 +79,9 @@ final class LogModel {
         assertThat(log.epochs())
                 .containsExactlyElementsOf(
                         epochs.entrySet().stream()
-                                .map(
-                                        end ->
-                                                new EpochEnd(
-                                                        new Epoch(end.getKey()),
-                                                        new Lsn(end.getValue())))
+                                .map(end ->
+                                        new EpochEnd(
+                                                new Epoch(end.getKey()), new Lsn(end.getValue())))
                                 .toList());
         checkFrom(log, first);
     }

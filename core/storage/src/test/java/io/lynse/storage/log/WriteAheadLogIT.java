@@ -43,17 +43,16 @@ class WriteAheadLogIT {
             List<Callable<Integer>> tasks = new ArrayList<>();
             for (int writer = 0; writer < 16; writer++) {
                 var random = new Random(writer);
-                tasks.add(
-                        () -> {
-                            for (int i = 0; i < 200; i++) {
-                                var payload = new byte[random.nextInt(2_000)];
-                                random.nextBytes(payload);
-                                Lsn lsn = log.append(new Epoch(1), 7, 1, ByteBuffer.wrap(payload));
-                                written.put(lsn.value(), payload);
-                                assertThat(log.sync(lsn).join()).isGreaterThanOrEqualTo(lsn);
-                            }
-                            return 0;
-                        });
+                tasks.add(() -> {
+                    for (int i = 0; i < 200; i++) {
+                        var payload = new byte[random.nextInt(2_000)];
+                        random.nextBytes(payload);
+                        Lsn lsn = log.append(new Epoch(1), 7, 1, ByteBuffer.wrap(payload));
+                        written.put(lsn.value(), payload);
+                        assertThat(log.sync(lsn).join()).isGreaterThanOrEqualTo(lsn);
+                    }
+                    return 0;
+                });
             }
             for (var done : writers.invokeAll(tasks)) done.get();
             assertThat(log.durableLsn()).isEqualTo(new Lsn(3_200));
@@ -83,23 +82,22 @@ class WriteAheadLogIT {
             var readers = new ArrayList<Future<Long>>();
             for (int i = 0; i < 2; i++) {
                 readers.add(
-                        threads.submit(
-                                () -> {
-                                    long seen = 0;
-                                    try (LogReader reader = log.read(new Lsn(1))) {
-                                        while (true) {
-                                            boolean ending = stop.get();
-                                            LogEntry entry = reader.next();
-                                            if (entry == null) {
-                                                if (ending) return seen;
-                                                LockSupport.parkNanos(100_000);
-                                                continue;
-                                            }
-                                            assertThat(entry.lsn().value()).isEqualTo(++seen);
-                                            assertThat(entry.payload()).isEqualTo(payload(seen));
-                                        }
+                        threads.submit(() -> {
+                            long seen = 0;
+                            try (LogReader reader = log.read(new Lsn(1))) {
+                                while (true) {
+                                    boolean ending = stop.get();
+                                    LogEntry entry = reader.next();
+                                    if (entry == null) {
+                                        if (ending) return seen;
+                                        LockSupport.parkNanos(100_000);
+                                        continue;
                                     }
-                                }));
+                                    assertThat(entry.lsn().value()).isEqualTo(++seen);
+                                    assertThat(entry.payload()).isEqualTo(payload(seen));
+                                }
+                            }
+                        }));
             }
             for (long lsn = 1; lsn <= 2_000; lsn++) {
                 log.append(new Epoch(1), 1, 1, payload(lsn));

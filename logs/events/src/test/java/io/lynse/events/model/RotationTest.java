@@ -31,15 +31,14 @@ class RotationTest {
 
     private static int[] rotations(int keys, boolean rotatable, IngestPart... parts) {
         return IntStream.range(0, keys)
-                .mapToObj(
-                        n ->
-                                new Ingest(
-                                        List.of(parts),
-                                        n,
-                                        new IdempotencyKey("key-" + n),
-                                        0,
-                                        false,
-                                        rotatable))
+                .mapToObj(n ->
+                        new Ingest(
+                                List.of(parts),
+                                n,
+                                new IdempotencyKey("key-" + n),
+                                0,
+                                false,
+                                rotatable))
                 .mapToInt(ingest -> Rotation.of(ingest, GROUPS))
                 .toArray();
     }

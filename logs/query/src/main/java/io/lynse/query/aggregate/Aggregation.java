@@ -343,11 +343,10 @@ public final class Aggregation {
         return !hasWildcards()
                 && inputs.stream()
                         .map(Input::kind)
-                        .allMatch(
-                                kind ->
-                                        kind == AccumulatorKind.COUNT
-                                                || kind == AccumulatorKind.SUM
-                                                || kind == AccumulatorKind.LABEL_SETS);
+                        .allMatch(kind ->
+                                kind == AccumulatorKind.COUNT
+                                        || kind == AccumulatorKind.SUM
+                                        || kind == AccumulatorKind.LABEL_SETS);
     }
 
     /** Returns whether each group keeps only counts, sums and extremes. */

@@ -138,15 +138,13 @@ public final class ChunkAggregator {
                 && !aggregation.isTimechart()
                 && !needsOnlyChunkSize
                 && aggregation.keys().stream()
-                        .allMatch(
-                                key ->
-                                        key.equals(LogEvent.INDEX)
-                                                || LogEvent.SOURCE.equals(Row.columnName(key)))
+                        .allMatch(key ->
+                                key.equals(LogEvent.INDEX)
+                                        || LogEvent.SOURCE.equals(Row.columnName(key)))
                 && aggregation.inputs().stream()
-                        .allMatch(
-                                input ->
-                                        input.kind() == AccumulatorKind.EXTREMES
-                                                && LogEvent.TIME.equals(input.field()));
+                        .allMatch(input ->
+                                input.kind() == AccumulatorKind.EXTREMES
+                                        && LogEvent.TIME.equals(input.field()));
     }
 
     /**

@@ -29,13 +29,12 @@ public record Example(@Nullable Instant time, String text, Map<String, Object> f
     private String describeFields() {
         var description = new StringBuilder();
         new TreeMap<>(fields)
-                .forEach(
-                        (name, value) ->
-                                description
-                                        .append(name)
-                                        .append(value instanceof String ? '\0' : '\1')
-                                        .append(value)
-                                        .append('\0'));
+                .forEach((name, value) ->
+                        description
+                                .append(name)
+                                .append(value instanceof String ? '\0' : '\1')
+                                .append(value)
+                                .append('\0'));
         return description.toString();
     }
 }

@@ -62,11 +62,10 @@ final class FieldsAccumulator implements Accumulator {
     public Map<String, Object> result(AggregateCall call) {
         var pattern = WildcardPattern.of(Objects.requireNonNull(call.pattern()));
         var results = new TreeMap<String, Object>();
-        states.forEach(
-                (field, state) -> {
-                    Object value = state.result(call);
-                    if (value != null) putOnce(results, pattern.rewrite(field, call.name()), value);
-                });
+        states.forEach((field, state) -> {
+            Object value = state.result(call);
+            if (value != null) putOnce(results, pattern.rewrite(field, call.name()), value);
+        });
         return results;
     }
 

@@ -403,15 +403,14 @@ public final class GroupTable {
     List<GroupState> sortedGroups(int keyCount) {
         int leadingKey = bounds == null ? 0 : bounds.page().leadingKey();
         var sorted = new ArrayList<>(groups.values());
-        sorted.sort(
-                (a, b) -> {
-                    for (int i = 0, key = leadingKey; i < keyCount; i++, key++) {
-                        if (key == a.keyValues.size()) key = 0;
-                        int order = GroupValues.compare(a.keyValues.get(key), b.keyValues.get(key));
-                        if (order != 0) return order;
-                    }
-                    return 0;
-                });
+        sorted.sort((a, b) -> {
+            for (int i = 0, key = leadingKey; i < keyCount; i++, key++) {
+                if (key == a.keyValues.size()) key = 0;
+                int order = GroupValues.compare(a.keyValues.get(key), b.keyValues.get(key));
+                if (order != 0) return order;
+            }
+            return 0;
+        });
         return sorted;
     }
 
@@ -477,9 +476,8 @@ public final class GroupTable {
                 QueryWork.allocate((long) Integer.BYTES * list.size());
             if (value instanceof Map<?, ?> columns) {
                 QueryWork.allocate((long) ACCUMULATOR_BYTES * columns.size());
-                columns.forEach(
-                        (name, result) ->
-                                FieldsAccumulator.putOnce(matched, (String) name, result));
+                columns.forEach((name, result) ->
+                        FieldsAccumulator.putOnce(matched, (String) name, result));
                 continue;
             }
             if (value != null && call.kind().periodSeconds() > 0)

@@ -111,13 +111,12 @@ public final class LabelSetAccumulator implements Accumulator {
     public void write(ValueOutput out) {
         labelSets.write(out);
         out.writeLong(labels.size());
-        labels.forEach(
-                (name, label) -> {
-                    out.writeString(name)
-                            .writeBoolean(label.hasOnlyFlags)
-                            .writeBoolean(label.hasOnlyIdentifiers);
-                    label.values.write(out);
-                });
+        labels.forEach((name, label) -> {
+            out.writeString(name)
+                    .writeBoolean(label.hasOnlyFlags)
+                    .writeBoolean(label.hasOnlyIdentifiers);
+            label.values.write(out);
+        });
     }
 
     @Override
@@ -133,13 +132,10 @@ public final class LabelSetAccumulator implements Accumulator {
 
     public Counts counts() {
         var valuesByLabel = new TreeMap<String, Long>();
-        labels.forEach(
-                (name, label) -> {
-                    if (ALWAYS_REPORTED.contains(name)
-                            || label.hasOnlyFlags
-                            || !label.hasOnlyIdentifiers)
-                        valuesByLabel.put(name, label.values.count());
-                });
+        labels.forEach((name, label) -> {
+            if (ALWAYS_REPORTED.contains(name) || label.hasOnlyFlags || !label.hasOnlyIdentifiers)
+                valuesByLabel.put(name, label.values.count());
+        });
         return new Counts(labelSets.count(), valuesByLabel);
     }
 

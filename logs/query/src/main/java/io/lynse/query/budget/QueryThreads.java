@@ -171,15 +171,14 @@ public final class QueryThreads {
     /** Returns false if all threads are busy. */
     private static boolean tryExecute(Runnable task) {
         try {
-            POOL.execute(
-                    () -> {
-                        BUSY_THREADS.incrementAndGet();
-                        try {
-                            task.run();
-                        } finally {
-                            BUSY_THREADS.decrementAndGet();
-                        }
-                    });
+            POOL.execute(() -> {
+                BUSY_THREADS.incrementAndGet();
+                try {
+                    task.run();
+                } finally {
+                    BUSY_THREADS.decrementAndGet();
+                }
+            });
             return true;
         } catch (RejectedExecutionException full) {
             return false;

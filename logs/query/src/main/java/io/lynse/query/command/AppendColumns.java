@@ -77,12 +77,11 @@ record AppendColumns(Datasets datasets, boolean override) implements Stage {
             if (hasRun) return;
             hasRun = true;
             var keep =
-                    new RowGate(
-                            row -> {
-                                row.keySet().removeIf(AppendColumns::isInternal);
-                                added.add(row);
-                                return true;
-                            });
+                    new RowGate(row -> {
+                        row.keySet().removeIf(AppendColumns::isInternal);
+                        added.add(row);
+                        return true;
+                    });
             Columns.declareAfterInput(
                     context, withoutInternal(stage.datasets.runInOrder(context, keep)));
         }

@@ -73,11 +73,10 @@ record ColumnTotals(List<String> patterns, @Nullable String labelField, String l
                 fields -> {
                     memory.checkDeadline();
                     hasRows.set(true);
-                    fields.forEach(
-                            (name, value) -> {
-                                if (!name.equals(LogEvent.TIME) && isAdded.test(name))
-                                    add(totals, name, value, memory);
-                            });
+                    fields.forEach((name, value) -> {
+                        if (!name.equals(LogEvent.TIME) && isAdded.test(name))
+                            add(totals, name, value, memory);
+                    });
                     return output.test(fields);
                 },
                 () -> {

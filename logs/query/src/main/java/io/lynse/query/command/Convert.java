@@ -143,20 +143,19 @@ record Convert(
                                 && (source.startsWith("_")
                                         || !(field.startsWith("_") || field.equals(LogEvent.INDEX)))
                                 && skipped.stream().noneMatch(each -> each.matches(field));
-        return RowStage.changing(
-                row -> {
-                    List<String> fields =
-                            isPattern()
-                                    ? row.toMap().keySet().stream().filter(selected).toList()
-                                    : List.of(source);
-                    for (String field : fields) {
-                        Object value = row.get(field);
-                        if (value == null) continue;
-                        row.set(
-                                target == null ? field : target,
-                                Multivalues.map(value, each -> convert(each, call)));
-                    }
-                });
+        return RowStage.changing(row -> {
+            List<String> fields =
+                    isPattern()
+                            ? row.toMap().keySet().stream().filter(selected).toList()
+                            : List.of(source);
+            for (String field : fields) {
+                Object value = row.get(field);
+                if (value == null) continue;
+                row.set(
+                        target == null ? field : target,
+                        Multivalues.map(value, each -> convert(each, call)));
+            }
+        });
     }
 
     /** Only {@code num} removes a value that it cannot convert. */

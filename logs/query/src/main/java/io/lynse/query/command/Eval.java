@@ -76,10 +76,9 @@ public record Eval(List<Arguments.Assignment> assignments) implements RowStage {
     public Predicate<Row> compile() {
         List<String> targets = writes();
         List<CompiledExpression> values = values();
-        return RowStage.changing(
-                row -> {
-                    for (int i = 0; i < targets.size(); i++)
-                        row.set(targets.get(i), values.get(i).evaluate(row));
-                });
+        return RowStage.changing(row -> {
+            for (int i = 0; i < targets.size(); i++)
+                row.set(targets.get(i), values.get(i).evaluate(row));
+        });
     }
 }

@@ -69,11 +69,10 @@ record EventStats(List<AggregateCall> aggregates, List<String> by) implements St
                     return true;
                 },
                 () -> {
-                    rows.drain(
-                            fields -> {
-                                groups.writeResults(groups.keysOf(row.reset(fields)), fields);
-                                return next.accept(fields);
-                            });
+                    rows.drain(fields -> {
+                        groups.writeResults(groups.keysOf(row.reset(fields)), fields);
+                        return next.accept(fields);
+                    });
                     groups.clear();
                     rows.close();
                     next.finish();

@@ -49,12 +49,10 @@ record FieldFormat(List<Arguments.Assignment> formats) implements RowStage {
     @Override
     public Predicate<Row> compile() {
         Function<Row, Map<String, Object>> values = Eval.independently(formats);
-        return RowStage.changing(
-                row ->
-                        values.apply(row)
-                                .forEach(
-                                        (field, value) -> {
-                                            if (row.get(field) != null) row.replace(field, value);
-                                        }));
+        return RowStage.changing(row ->
+                values.apply(row)
+                        .forEach((field, value) -> {
+                            if (row.get(field) != null) row.replace(field, value);
+                        }));
     }
 }

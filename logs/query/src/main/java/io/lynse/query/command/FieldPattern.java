@@ -113,19 +113,13 @@ record FieldPattern(String text, @Nullable WildcardPattern wildcards) {
 
     private static Map<String, Object> withArrayPaths(Map<String, Object> fields) {
         var all = new LinkedHashMap<>(fields);
-        fields.forEach(
-                (name, value) -> {
-                    if (isInternal(name)
-                            || !(value instanceof String text)
-                            || !text.startsWith("[")) return;
-                    JsonStructure.leaves(text, name)
-                            .forEach(
-                                    (path, values) ->
-                                            all.putIfAbsent(
-                                                    path,
-                                                    Objects.requireNonNull(
-                                                            Multivalues.of(values))));
-                });
+        fields.forEach((name, value) -> {
+            if (isInternal(name) || !(value instanceof String text) || !text.startsWith("["))
+                return;
+            JsonStructure.leaves(text, name)
+                    .forEach((path, values) ->
+                            all.putIfAbsent(path, Objects.requireNonNull(Multivalues.of(values))));
+        });
         return all;
     }
 }

@@ -38,13 +38,12 @@ record FillDown(List<String> patterns) implements Stage {
         return RowOperator.of(
                 fields -> {
                     memory.checkDeadline();
-                    fields.forEach(
-                            (name, value) -> {
-                                if (!isFilled.test(name)) return;
-                                memory.reserve(bytes(name, value));
-                                Object replaced = last.put(name, value);
-                                if (replaced != null) memory.release(bytes(name, replaced));
-                            });
+                    fields.forEach((name, value) -> {
+                        if (!isFilled.test(name)) return;
+                        memory.reserve(bytes(name, value));
+                        Object replaced = last.put(name, value);
+                        if (replaced != null) memory.release(bytes(name, replaced));
+                    });
                     last.forEach(fields::putIfAbsent);
                     return next.accept(fields);
                 },

@@ -43,12 +43,11 @@ public record FillNull(Object value, List<String> fields) implements RowStage {
 
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row -> {
-                    for (String field : fields) {
-                        if (row.get(field) == null) row.set(field, Values.of(value));
-                    }
-                });
+        return RowStage.changing(row -> {
+            for (String field : fields) {
+                if (row.get(field) == null) row.set(field, Values.of(value));
+            }
+        });
     }
 
     /** Fills every column, and every field that any row has, except the internal fields. */

@@ -67,10 +67,9 @@ record Foreach(
         // An assignment to the alias of a built-in field would create a second field.
         List<String> selected =
                 FieldPattern.select(fields, names).stream()
-                        .filter(
-                                name ->
-                                        names.contains(name)
-                                                || FieldPattern.literals(fields).contains(name))
+                        .filter(name ->
+                                names.contains(name)
+                                        || FieldPattern.literals(fields).contains(name))
                         .toList();
         if (selected.size() > FIELDS_MAX)
             throw position.tooLarge(
@@ -100,10 +99,8 @@ record Foreach(
         String text =
                 PLACEHOLDER
                         .matcher(template)
-                        .replaceAll(
-                                match ->
-                                        Matcher.quoteReplacement(
-                                                valueOf(match.group(1), name, segments)));
+                        .replaceAll(match ->
+                                Matcher.quoteReplacement(valueOf(match.group(1), name, segments)));
         ParsedQuery query;
         try {
             query = QueryParser.parse(text, environment);
@@ -118,10 +115,9 @@ record Foreach(
                         && body.timeBounds().isEmpty()
                         && body.sources().isEmpty()
                         && body.stages().stream()
-                                .allMatch(
-                                        stage ->
-                                                stage instanceof RowStage
-                                                        && !(stage instanceof FieldFormat));
+                                .allMatch(stage ->
+                                        stage instanceof RowStage
+                                                && !(stage instanceof FieldFormat));
         if (!readsOneRow)
             throw position.invalid(
                     subject + "does not work on single rows",
@@ -174,12 +170,11 @@ record Foreach(
                     }
                     List<Predicate<Row>> actions = stages.stream().map(RowStage::compile).toList();
                     var row = new Row();
-                    rows.drain(
-                            values -> {
-                                row.reset(values);
-                                return !actions.stream().allMatch(action -> action.test(row))
-                                        || next.accept(row.toMap());
-                            });
+                    rows.drain(values -> {
+                        row.reset(values);
+                        return !actions.stream().allMatch(action -> action.test(row))
+                                || next.accept(row.toMap());
+                    });
                 },
                 next);
     }

@@ -196,11 +196,10 @@ record Join(
             }
             if (!hasRightRows) {
                 hasRightRows = true;
-                runSubquery(
-                        each -> {
-                            List<Integer> indexes = listWithRoom(each, join.right.keys);
-                            if (indexes != null) indexes.add(rightRows.add(each));
-                        });
+                runSubquery(each -> {
+                    List<Integer> indexes = listWithRoom(each, join.right.keys);
+                    if (indexes != null) indexes.add(rightRows.add(each));
+                });
             }
             return emit(fields, join.left.keys) && (join.keepsUnmatched || !matches.isEmpty());
         }
@@ -275,10 +274,9 @@ record Join(
                 return combined;
             }
             combined.putAll(left);
-            right.forEach(
-                    (name, value) -> {
-                        if (join.overwrite || !left.containsKey(name)) combined.put(name, value);
-                    });
+            right.forEach((name, value) -> {
+                if (join.overwrite || !left.containsKey(name)) combined.put(name, value);
+            });
             return combined;
         }
 

@@ -148,18 +148,15 @@ final class Json {
 
         @Override
         public Predicate<Row> compile() {
-            return RowStage.changing(
-                    row -> {
-                        var found = new MultivalueFields();
-                        for (Object text : Multivalues.elements(row.get(field))) {
-                            JsonStructure.leaves(Values.text(text), "")
-                                    .forEach(
-                                            (path, values) ->
-                                                    values.forEach(
-                                                            value -> found.add(path, value)));
-                        }
-                        found.forEach((path, value) -> Parse.setExtracted(row, path, value));
-                    });
+            return RowStage.changing(row -> {
+                var found = new MultivalueFields();
+                for (Object text : Multivalues.elements(row.get(field))) {
+                    JsonStructure.leaves(Values.text(text), "")
+                            .forEach((path, values) ->
+                                    values.forEach(value -> found.add(path, value)));
+                }
+                found.forEach((path, value) -> Parse.setExtracted(row, path, value));
+            });
         }
     }
 
@@ -181,24 +178,19 @@ final class Json {
 
         @Override
         public Predicate<Row> compile() {
-            return RowStage.changing(
-                    row -> {
-                        var members = new TreeMap<String, Object>(Values::compareText);
-                        if (fields.isEmpty()) {
-                            members.putAll(row.toMap());
-                            members.keySet()
-                                    .removeIf(
-                                            name ->
-                                                    FieldPattern.isInternal(name)
-                                                            || name.equals(target));
-                        }
-                        FieldPattern.select(fields, row, false)
-                                .forEach(
-                                        (name, value) -> {
-                                            if (value != null) members.put(name, value);
-                                        });
-                        row.set(target, JsonFunctions.objectText(members));
-                    });
+            return RowStage.changing(row -> {
+                var members = new TreeMap<String, Object>(Values::compareText);
+                if (fields.isEmpty()) {
+                    members.putAll(row.toMap());
+                    members.keySet()
+                            .removeIf(name -> FieldPattern.isInternal(name) || name.equals(target));
+                }
+                FieldPattern.select(fields, row, false)
+                        .forEach((name, value) -> {
+                            if (value != null) members.put(name, value);
+                        });
+                row.set(target, JsonFunctions.objectText(members));
+            });
         }
     }
 }

@@ -172,10 +172,8 @@ final class LynxFlow {
 
     private static List<AggregateCall> percentiles(String field, int... ranks) {
         return IntStream.of(ranks)
-                .mapToObj(
-                        rank ->
-                                new AggregateCall(
-                                        Kind.PERCENTILE, new Expr.Field(field), rank, "p" + rank))
+                .mapToObj(rank ->
+                        new AggregateCall(Kind.PERCENTILE, new Expr.Field(field), rank, "p" + rank))
                 .toList();
     }
 

@@ -133,13 +133,12 @@ public record OutputLookup(
     private LookupTable encode(RowBuffer rows, List<String> columns, CommandMemory memory) {
         try {
             var builder = new LookupTable.Builder(columns);
-            rows.drain(
-                    fields -> {
-                        var cells = new ArrayList<@Nullable Object>(columns.size());
-                        for (String column : columns) cells.add(cell(fields.get(column)));
-                        builder.add(cells);
-                        return true;
-                    });
+            rows.drain(fields -> {
+                var cells = new ArrayList<@Nullable Object>(columns.size());
+                for (String column : columns) cells.add(cell(fields.get(column)));
+                builder.add(cells);
+                return true;
+            });
             rows.close();
             memory.reserve(builder.bytes());
             return builder.build(Instant.now());

@@ -189,19 +189,17 @@ public record Parse(
     @Override
     public Predicate<Row> compile() {
         Set<String> wanted = Set.copyOf(only);
-        return RowStage.changing(
-                row -> {
-                    Object text = row.get(field);
-                    if (text == null) return;
-                    format.read(
-                            Values.text(text),
-                            (key, value) -> {
-                                if (!wanted.isEmpty() && !wanted.contains(key)) return;
-                                String name = prefix + key;
-                                if (!keepsValues || row.get(name) == null)
-                                    setExtracted(row, name, value);
-                            });
-                });
+        return RowStage.changing(row -> {
+            Object text = row.get(field);
+            if (text == null) return;
+            format.read(
+                    Values.text(text),
+                    (key, value) -> {
+                        if (!wanted.isEmpty() && !wanted.contains(key)) return;
+                        String name = prefix + key;
+                        if (!keepsValues || row.get(name) == null) setExtracted(row, name, value);
+                    });
+        });
     }
 
     /**

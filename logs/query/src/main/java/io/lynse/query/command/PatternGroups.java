@@ -77,11 +77,10 @@ final class PatternGroups {
                 filters.merge(key, filter, FilterPattern::merge);
                 slicesByKey.computeIfAbsent(key, _ -> new ArrayList<>()).addAll(lines.getValue());
             }
-            filters.forEach(
-                    (key, filter) ->
-                            slicesByText
-                                    .computeIfAbsent(filter.text(), _ -> new ArrayList<>())
-                                    .addAll(Objects.requireNonNull(slicesByKey.get(key))));
+            filters.forEach((key, filter) ->
+                    slicesByText
+                            .computeIfAbsent(filter.text(), _ -> new ArrayList<>())
+                            .addAll(Objects.requireNonNull(slicesByKey.get(key))));
             budget.release(filterBytes);
         }
         return sorted(slicesByText);

@@ -112,11 +112,8 @@ record Patterns(double similarity, int limit, MaskCounts.Split split) implements
                                     ? PatternGroups.ofFilters(patterns, masks, context.budget())
                                             .stream()
                                     : patterns.stream()
-                                            .map(
-                                                    each ->
-                                                            new Group(
-                                                                    each.text(),
-                                                                    masks.slicesOf(each)));
+                                            .map(each ->
+                                                    new Group(each.text(), masks.slicesOf(each)));
                     Iterator<Group> largest =
                             groups.limit(limit == 0 ? Long.MAX_VALUE : limit).iterator();
                     for (int i = 0; largest.hasNext(); i++) {

@@ -60,13 +60,12 @@ public final class QueryParser {
         int slot = Math.floorMod(text.hashCode(), RECENT.length);
         Entry entry = RECENT[slot];
         if (entry != null && entry.matches(text, environment)) return entry.query;
-        return QueryThreads.parse(
-                () -> {
-                    long mark = QueryWork.mark();
-                    ParsedQuery query = PipelineBuilder.build(text, environment);
-                    if (QueryWork.mark() - mark + Regexes.retainedBytes() <= CACHED_BYTES_MAX)
-                        RECENT[slot] = new Entry(text, environment, query);
-                    return query;
-                });
+        return QueryThreads.parse(() -> {
+            long mark = QueryWork.mark();
+            ParsedQuery query = PipelineBuilder.build(text, environment);
+            if (QueryWork.mark() - mark + Regexes.retainedBytes() <= CACHED_BYTES_MAX)
+                RECENT[slot] = new Entry(text, environment, query);
+            return query;
+        });
     }
 }

@@ -72,12 +72,11 @@ public record Rename(String from, String to) implements RowStage {
 
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row -> {
-                    Object value = row.get(from);
-                    row.remove(from);
-                    row.set(to, value);
-                });
+        return RowStage.changing(row -> {
+            Object value = row.get(from);
+            row.remove(from);
+            row.set(to, value);
+        });
     }
 
     /** Renames all matching fields at once. A field whose new name would be empty is removed. */
@@ -116,17 +115,15 @@ public record Rename(String from, String to) implements RowStage {
 
         @Override
         public Predicate<Row> compile() {
-            return RowStage.changing(
-                    row -> {
-                        Map<String, @Nullable Object> moved =
-                                FieldPattern.select(List.of(fields), row, false);
-                        moved.keySet().forEach(row::remove);
-                        moved.forEach(
-                                (name, value) -> {
-                                    String target = newName(name);
-                                    if (!target.isEmpty()) row.set(target, value);
-                                });
-                    });
+            return RowStage.changing(row -> {
+                Map<String, @Nullable Object> moved =
+                        FieldPattern.select(List.of(fields), row, false);
+                moved.keySet().forEach(row::remove);
+                moved.forEach((name, value) -> {
+                    String target = newName(name);
+                    if (!target.isEmpty()) row.set(target, value);
+                });
+            });
         }
     }
 }

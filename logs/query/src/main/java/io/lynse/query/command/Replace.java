@@ -55,20 +55,16 @@ record Replace(List<Rule> rules, List<FieldPattern> fields) implements RowStage 
 
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row ->
-                        FieldPattern.select(fields, row, false)
-                                .forEach(
-                                        (name, value) -> {
-                                            List<Object> elements = Multivalues.elements(value);
-                                            var replaced = new MultivalueFields();
-                                            elements.forEach(
-                                                    element ->
-                                                            replaced.add(name, replace(element)));
-                                            Object result = replaced.get(name);
-                                            if (!Multivalues.elements(result).equals(elements))
-                                                row.replace(name, result);
-                                        }));
+        return RowStage.changing(row ->
+                FieldPattern.select(fields, row, false)
+                        .forEach((name, value) -> {
+                            List<Object> elements = Multivalues.elements(value);
+                            var replaced = new MultivalueFields();
+                            elements.forEach(element -> replaced.add(name, replace(element)));
+                            Object result = replaced.get(name);
+                            if (!Multivalues.elements(result).equals(elements))
+                                row.replace(name, result);
+                        }));
     }
 
     private Object replace(Object value) {

@@ -103,15 +103,10 @@ final class Return {
         private static String tests(Map<String, Object> row) {
             return new TreeMap<>(row)
                     .entrySet().stream()
-                            .filter(
-                                    field ->
-                                            !Set.of(LogEvent.TIME, LogEvent.RAW)
-                                                    .contains(field.getKey()))
-                            .map(
-                                    field ->
-                                            test(
-                                                    field.getKey(),
-                                                    Multivalues.elements(field.getValue())))
+                            .filter(field ->
+                                    !Set.of(LogEvent.TIME, LogEvent.RAW).contains(field.getKey()))
+                            .map(field ->
+                                    test(field.getKey(), Multivalues.elements(field.getValue())))
                             .collect(Collectors.joining(" "));
         }
 
@@ -120,13 +115,12 @@ final class Return {
                     2 * (values.size() * QueryBudget.sizeOf(field) + QueryBudget.sizeOf(values)));
             return values.stream()
                     .map(Values::text)
-                    .map(
-                            value ->
-                                    switch (field) {
-                                        case SEARCH -> "(" + value + ")";
-                                        case "query" -> quote(value);
-                                        default -> quote(field) + "=" + quote(value);
-                                    })
+                    .map(value ->
+                            switch (field) {
+                                case SEARCH -> "(" + value + ")";
+                                case "query" -> quote(value);
+                                default -> quote(field) + "=" + quote(value);
+                            })
                     .collect(Collectors.joining(" OR "));
         }
 

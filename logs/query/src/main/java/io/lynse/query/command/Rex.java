@@ -108,13 +108,12 @@ public record Rex(String field, Pattern pattern, int matchesMax) implements RowS
     @Override
     public Predicate<Row> compile() {
         List<String> names = writes();
-        return RowStage.changing(
-                row -> {
-                    Object value = row.get(field);
-                    if (value instanceof List || (value != null && matchesMax > 1))
-                        extractAll(value, names, row);
-                    else if (value != null) extractFirst(Values.text(value), names, row);
-                });
+        return RowStage.changing(row -> {
+            Object value = row.get(field);
+            if (value instanceof List || (value != null && matchesMax > 1))
+                extractAll(value, names, row);
+            else if (value != null) extractFirst(Values.text(value), names, row);
+        });
     }
 
     private void extractFirst(String text, List<String> names, Row row) {

@@ -60,13 +60,12 @@ final class RowCursor implements AutoCloseable {
         budget.subsearchThreads().incrementAndGet();
         started = true;
         var _ =
-                end.whenComplete(
-                        (_, thrown) -> {
-                            budget.subsearchThreads().decrementAndGet();
-                            failure = thrown;
-                            ended = true;
-                            readerTurn.release();
-                        });
+                end.whenComplete((_, thrown) -> {
+                    budget.subsearchThreads().decrementAndGet();
+                    failure = thrown;
+                    ended = true;
+                    readerTurn.release();
+                });
     }
 
     private void produce() {

@@ -56,18 +56,16 @@ record RowTotal(List<FieldPattern> fields, String target) implements RowStage {
     /** The sum is exact before it is rounded, so it does not depend on the order of the fields. */
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row -> {
-                    BigDecimal sum = BigDecimal.ZERO;
-                    for (Object value : FieldPattern.select(fields, row, false).values()) {
-                        for (Object element : Multivalues.elements(value)) {
-                            Number number =
-                                    element instanceof Instant ? null : Values.number(element);
-                            QueryWork.count(QueryWork.ITEM_STEPS);
-                            if (number != null) sum = sum.add(new BigDecimal(number.toString()));
-                        }
-                    }
-                    row.set(target, Values.number(sum.toPlainString()));
-                });
+        return RowStage.changing(row -> {
+            BigDecimal sum = BigDecimal.ZERO;
+            for (Object value : FieldPattern.select(fields, row, false).values()) {
+                for (Object element : Multivalues.elements(value)) {
+                    Number number = element instanceof Instant ? null : Values.number(element);
+                    QueryWork.count(QueryWork.ITEM_STEPS);
+                    if (number != null) sum = sum.add(new BigDecimal(number.toString()));
+                }
+            }
+            row.set(target, Values.number(sum.toPlainString()));
+        });
     }
 }

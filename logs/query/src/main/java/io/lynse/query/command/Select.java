@@ -66,13 +66,11 @@ record Select(List<Column> columns) implements RowStage {
 
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row -> {
-                    var values = new ArrayList<@Nullable Object>(columns.size());
-                    for (Column column : columns) values.add(row.get(column.field));
-                    row.retain(List.of());
-                    for (int i = 0; i < columns.size(); i++)
-                        row.set(columns.get(i).name, values.get(i));
-                });
+        return RowStage.changing(row -> {
+            var values = new ArrayList<@Nullable Object>(columns.size());
+            for (Column column : columns) values.add(row.get(column.field));
+            row.retain(List.of());
+            for (int i = 0; i < columns.size(); i++) row.set(columns.get(i).name, values.get(i));
+        });
     }
 }

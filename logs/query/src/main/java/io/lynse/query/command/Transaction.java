@@ -240,11 +240,10 @@ record Transaction(
 
         @Override
         public void finish() {
-            events.sort(
-                    (a, b) -> {
-                        QueryWork.count(16);
-                        return OLDEST_FIRST.compare(a, b);
-                    });
+            events.sort((a, b) -> {
+                QueryWork.count(16);
+                return OLDEST_FIRST.compare(a, b);
+            });
             if (!events.isEmpty()) group();
             for (Event event : events) {
                 Group group = event.startOf;

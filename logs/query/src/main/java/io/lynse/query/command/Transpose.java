@@ -107,11 +107,10 @@ record Transpose(
         for (String name : Columns.ordered(context.inputColumns(), names)) {
             if (name.equals(headerField)) continue;
             var row = new LinkedHashMap<String, Object>();
-            rowsByHeader.forEach(
-                    (header, fields) -> {
-                        memory.checkDeadline();
-                        Columns.set(row, header, fields.get(name));
-                    });
+            rowsByHeader.forEach((header, fields) -> {
+                memory.checkDeadline();
+                Columns.set(row, header, fields.get(name));
+            });
             if (!includesEmpty && row.values().stream().allMatch(""::equals)) continue;
             row.putFirst(nameColumn, name);
             if (!next.accept(row)) return;

@@ -28,10 +28,9 @@ record UpdateField(String field, Function<Object, @Nullable Object> change) impl
 
     @Override
     public Predicate<Row> compile() {
-        return RowStage.changing(
-                row -> {
-                    Object value = row.get(field);
-                    if (value != null) row.replace(field, change.apply(value));
-                });
+        return RowStage.changing(row -> {
+            Object value = row.get(field);
+            if (value != null) row.replace(field, change.apply(value));
+        });
     }
 }

@@ -163,13 +163,11 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
         if (resolution == null) return null;
         return block.index()
                 .labelRows(resolution)
-                .map(
-                        section ->
-                                () ->
-                                        section.isEmpty()
-                                                ? ChunkCandidates.ALL
-                                                : addFromSummary(
-                                                        stream, block, labels, section.get()));
+                .map(section ->
+                        () ->
+                                section.isEmpty()
+                                        ? ChunkCandidates.ALL
+                                        : addFromSummary(stream, block, labels, section.get()));
     }
 
     /** Returns the chunks that the scan must still add. */
@@ -198,10 +196,9 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
         if (labelQuery == null) return;
         List<EventChunk> complete =
                 chunks.stream()
-                        .filter(
-                                chunk ->
-                                        chunk.segmentKey() != null
-                                                && chunk.lastSequence() <= range.lastSequence())
+                        .filter(chunk ->
+                                chunk.segmentKey() != null
+                                        && chunk.lastSequence() <= range.lastSequence())
                         .toList();
         LabelAggregation labels = labelAggregation(labelQuery, part);
         Set<Long> answered = addCounts(part, table -> labels.addChunks(stream, complete, table));
@@ -216,12 +213,11 @@ final class AggregateScan extends IncrementalScan<ChunkAggregator> {
     private Set<Long> addCounts(
             Part part, Function<ChunkAggregator, LabelAggregation.Outcome> add) {
         var answered = new HashSet<Long>();
-        part.update(
-                table -> {
-                    LabelAggregation.Outcome outcome = add.apply(table);
-                    part.addScanned(outcome.scanned());
-                    answered.addAll(outcome.answered());
-                });
+        part.update(table -> {
+            LabelAggregation.Outcome outcome = add.apply(table);
+            part.addScanned(outcome.scanned());
+            answered.addAll(outcome.answered());
+        });
         return answered;
     }
 

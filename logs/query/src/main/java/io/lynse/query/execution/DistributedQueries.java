@@ -361,11 +361,9 @@ public final class DistributedQueries implements LogQueries {
                 (shard, response) ->
                         streams.put(shard.name(), ShardResponse.readStreams(response)));
         return calls.shards().stream()
-                .map(
-                        shard ->
-                                new ShardStreams(
-                                        shard.name(),
-                                        streams.getOrDefault(shard.name(), List.of())))
+                .map(shard ->
+                        new ShardStreams(
+                                shard.name(), streams.getOrDefault(shard.name(), List.of())))
                 .toList();
     }
 

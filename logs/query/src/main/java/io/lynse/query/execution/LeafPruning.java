@@ -123,23 +123,19 @@ final class LeafPruning {
         return listing.leaf
                 .startListing()
                 .get()
-                .map(
-                        all -> {
-                            listing.chunks =
-                                    listing.leaf.extent().lastSequence() <= range.lastSequence()
-                                            ? all
-                                            : all.stream()
-                                                    .filter(
-                                                            chunk ->
-                                                                    chunk.firstSequence()
-                                                                            <= range.lastSequence())
-                                                    .toList();
-                            listing.listed = listing.chunks;
-                            return listing.candidates.equals(ChunkCandidates.ALL)
-                                    ? listing
-                                    : listing.removeIf(
-                                            chunk -> !listing.candidates.includesChunk(chunk));
-                        });
+                .map(all -> {
+                    listing.chunks =
+                            listing.leaf.extent().lastSequence() <= range.lastSequence()
+                                    ? all
+                                    : all.stream()
+                                            .filter(chunk ->
+                                                    chunk.firstSequence() <= range.lastSequence())
+                                            .toList();
+                    listing.listed = listing.chunks;
+                    return listing.candidates.equals(ChunkCandidates.ALL)
+                            ? listing
+                            : listing.removeIf(chunk -> !listing.candidates.includesChunk(chunk));
+                });
     }
 
     private Listing pruneByLabels(Listing listing) {
@@ -149,28 +145,24 @@ final class LeafPruning {
     }
 
     private Listing pruneByIndex(Listing listing) {
-        return listing.removeIf(
-                chunk -> {
-                    QueryWork.count(chunk.size());
-                    RemoteChunks remote = chunk.remote();
-                    return remote != null
-                            && remote.testIndex(
-                                    chunk,
-                                    stored -> selection.matchesNoRow(listing.stream, stored));
-                });
+        return listing.removeIf(chunk -> {
+            QueryWork.count(chunk.size());
+            RemoteChunks remote = chunk.remote();
+            return remote != null
+                    && remote.testIndex(
+                            chunk, stored -> selection.matchesNoRow(listing.stream, stored));
+        });
     }
 
     /** Serves the lookups that no block summary has narrowed. */
     private void pruneByFetchedFilters(List<Listing> all, ScanWorkers<?> workers) {
         List<Listing> listings =
                 all.stream()
-                        .filter(
-                                each ->
-                                        !each.chunks.isEmpty()
-                                                && (each.candidates.equals(ChunkCandidates.ALL)
-                                                        || each.candidates
-                                                                instanceof
-                                                                ChunkCandidates.ByLabels))
+                        .filter(each ->
+                                !each.chunks.isEmpty()
+                                        && (each.candidates.equals(ChunkCandidates.ALL)
+                                                || each.candidates
+                                                        instanceof ChunkCandidates.ByLabels))
                         .toList();
         if (listings.isEmpty()) return;
         List<String> words =
@@ -198,13 +190,12 @@ final class LeafPruning {
                 listings,
                 each ->
                         each.prefetch(filters)
-                                .map(
-                                        fetched -> {
-                                            int before = each.chunks.size();
-                                            pruneByIndex(each);
-                                            if (fetched) onProbed(before, each.chunks.size());
-                                            return each;
-                                        }));
+                                .map(fetched -> {
+                                    int before = each.chunks.size();
+                                    pruneByIndex(each);
+                                    if (fetched) onProbed(before, each.chunks.size());
+                                    return each;
+                                }));
     }
 
     private synchronized void onProbed(int chunks, int remaining) {

@@ -104,28 +104,25 @@ final class LiveTail implements TailSession {
         this.catchUpCount = catchUpCount;
         this.memory = memory;
         plan =
-                QueryThreads.parse(
-                        () ->
-                                QueryPlanner.planLive(
-                                        scope.text(), scope.environment(), RowOrder.ARRIVAL));
+                QueryThreads.parse(() ->
+                        QueryPlanner.planLive(scope.text(), scope.environment(), RowOrder.ARRIVAL));
         ended = plan.inputRowsMax() == 0;
         // The commands of a live query hold no rows, so they never use this budget.
         var unused = new QueryBudget(memory, Deadline.after(Duration.ZERO));
         pipeline =
-                QueryThreads.parse(
-                        () ->
-                                new CoordinatorPipeline(
-                                        plan,
-                                        unused,
-                                        new LookupSession(null, unused),
-                                        Embedder.OFF,
-                                        (_, _) -> {
-                                            throw noSubqueries();
-                                        },
-                                        _ -> {
-                                            throw noSubqueries();
-                                        },
-                                        output::add));
+                QueryThreads.parse(() ->
+                        new CoordinatorPipeline(
+                                plan,
+                                unused,
+                                new LookupSession(null, unused),
+                                Embedder.OFF,
+                                (_, _) -> {
+                                    throw noSubqueries();
+                                },
+                                _ -> {
+                                    throw noSubqueries();
+                                },
+                                output::add));
     }
 
     /** Returns the names and patterns of the streams that the session selects. */

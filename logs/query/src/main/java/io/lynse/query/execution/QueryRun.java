@@ -186,14 +186,12 @@ final class QueryRun {
         PagedResult result = PagedResult.of(aggregation, groups, budget);
         for (Aggregation next : chained) result = result.then(next);
         var resultBytes = new AtomicLong();
-        result.emit(
-                row -> {
-                    if (plan.coordinatorStages().size() == chained.size()
-                            && resultBytes.addAndGet(QueryBudget.sizeOf(row))
-                                    > budget.bytesMax() / LARGE_RESULT_DIVISOR)
-                        throw groups.refusal();
-                    return pipeline.accept(row);
-                });
+        result.emit(row -> {
+            if (plan.coordinatorStages().size() == chained.size()
+                    && resultBytes.addAndGet(QueryBudget.sizeOf(row))
+                            > budget.bytesMax() / LARGE_RESULT_DIVISOR) throw groups.refusal();
+            return pipeline.accept(row);
+        });
         approximate |= result.isApproximate();
     }
 

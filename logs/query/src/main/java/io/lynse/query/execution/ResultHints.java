@@ -73,12 +73,10 @@ final class ResultHints {
     void observe(Map<String, Object> row) {
         hasSeenRows = true;
         if (blankColumns.isEmpty()) return;
-        blankColumns.removeIf(
-                column -> {
-                    Object value = row.get(column);
-                    return value != null
-                            && !(value instanceof Number number && number.doubleValue() == 0);
-                });
+        blankColumns.removeIf(column -> {
+            Object value = row.get(column);
+            return value != null && !(value instanceof Number number && number.doubleValue() == 0);
+        });
     }
 
     /**
@@ -167,16 +165,15 @@ final class ResultHints {
         pipeline.sources().stream()
                 .filter(source -> streams.stream().noneMatch(WildcardPattern.of(source)::matches))
                 .limit(HINTS_MAX)
-                .forEach(
-                        source ->
-                                add(
-                                        QueryHint.Code.UNKNOWN_STREAM,
-                                        (source.contains("*")
-                                                        ? "No stream matches "
-                                                        : "No stream is named ")
-                                                + Suggestions.quote(source)
-                                                + ".",
-                                        nearestOrAll(source, streams, "streams")));
+                .forEach(source ->
+                        add(
+                                QueryHint.Code.UNKNOWN_STREAM,
+                                (source.contains("*")
+                                                ? "No stream matches "
+                                                : "No stream is named ")
+                                        + Suggestions.quote(source)
+                                        + ".",
+                                nearestOrAll(source, streams, "streams")));
     }
 
     /** Implements {@link LogQueries#omittedStreams}. */
@@ -258,12 +255,11 @@ final class ResultHints {
         }
         Optional<String> nearest =
                 Suggestions.nearest(ArrayPath.arrayOf(field), known)
-                        .or(
-                                () ->
-                                        known.stream()
-                                                .filter(name -> name.startsWith(field + "-"))
-                                                .sorted()
-                                                .findFirst());
+                        .or(() ->
+                                known.stream()
+                                        .filter(name -> name.startsWith(field + "-"))
+                                        .sorted()
+                                        .findFirst());
         return nearest.map(Suggestions::didYouMean)
                 .orElse(
                         "If it is text, put it in double quotes. To extract it from the line, use"

@@ -116,11 +116,10 @@ sealed interface ShardRequest {
         out.writeLong(environment.results().size());
         environment
                 .results()
-                .forEach(
-                        (position, rows) -> {
-                            out.writeLong(position).writeLong(rows.size());
-                            rows.forEach(out::writeRow);
-                        });
+                .forEach((position, rows) -> {
+                    out.writeLong(position).writeLong(rows.size());
+                    rows.forEach(out::writeRow);
+                });
         return out;
     }
 

@@ -53,13 +53,12 @@ final class SubsearchRows {
     /** Returns the values as text. As in Splunk, the time and the line are not searched for. */
     private Map<String, Object> searched(Map<String, Object> row) {
         var texts = new TreeMap<String, Object>();
-        row.forEach(
-                (field, value) ->
-                        texts.put(
-                                field,
-                                value instanceof List<?> list
-                                        ? list.stream().map(Values::text).toList()
-                                        : Values.text(value)));
+        row.forEach((field, value) ->
+                texts.put(
+                        field,
+                        value instanceof List<?> list
+                                ? list.stream().map(Values::text).toList()
+                                : Values.text(value)));
         if (subquery.columns().size() != 1) {
             texts.remove(LogEvent.TIME);
             texts.remove(LogEvent.RAW);

@@ -43,11 +43,9 @@ final class AddressFunctions {
                 String mask = call.literal(0);
                 if (mask != null && mask(mask, mask) == null)
                     throw call.invalid(0, "an IPv4 mask", "Example: ipmask(\"255.255.0.0\", ip)");
-                yield call.strict(
-                        values ->
-                                Multivalues.map(
-                                        values.get(1),
-                                        address -> mask(values.getFirst(), address)));
+                yield call.strict(values ->
+                        Multivalues.map(
+                                values.get(1), address -> mask(values.getFirst(), address)));
             }
             default -> throw call.wrongFamily();
         };
@@ -56,11 +54,10 @@ final class AddressFunctions {
     private static Node cidrMatch(FunctionCall call) {
         String literal = call.literal(0);
         if (literal == null) {
-            return call.anyTexts(
-                    (cidr, address) -> {
-                        Network network = network(cidr);
-                        return network != null && network.contains(address);
-                    });
+            return call.anyTexts((cidr, address) -> {
+                Network network = network(cidr);
+                return network != null && network.contains(address);
+            });
         }
         Network network = network(literal);
         if (network == null)

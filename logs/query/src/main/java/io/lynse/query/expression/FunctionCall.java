@@ -111,20 +111,19 @@ record FunctionCall(ScalarFunction function, List<Expr> expressions, List<Node> 
      * has several elements.
      */
     Node eachWithAll(Variadic body) {
-        return strict(
-                values -> {
-                    for (int i = 1; i < values.size(); i++) {
-                        Object only = Multivalues.single(values.get(i));
-                        if (only instanceof List) return null;
-                        values.set(i, only);
-                    }
-                    return Multivalues.map(
-                            values.getFirst(),
-                            element -> {
-                                values.set(0, element);
-                                return body.apply(values);
-                            });
-                });
+        return strict(values -> {
+            for (int i = 1; i < values.size(); i++) {
+                Object only = Multivalues.single(values.get(i));
+                if (only instanceof List) return null;
+                values.set(i, only);
+            }
+            return Multivalues.map(
+                    values.getFirst(),
+                    element -> {
+                        values.set(0, element);
+                        return body.apply(values);
+                    });
+        });
     }
 
     /** Tests whether an element of the first argument satisfies the test. */

@@ -84,11 +84,10 @@ public final class JsonFunctions {
         FunctionCall call = withPaths(given.withDefault(2, ""), 1);
         String literal = call.literal(1);
         JsonPath fixed = literal == null ? null : JsonPath.parse(literal);
-        return call.each(
-                (json, text) -> {
-                    JsonPath path = fixed != null ? fixed : JsonPath.tryParse(Values.text(text));
-                    return path == null ? null : reader.read(path, Values.text(json));
-                });
+        return call.each((json, text) -> {
+            JsonPath path = fixed != null ? fixed : JsonPath.tryParse(Values.text(text));
+            return path == null ? null : reader.read(path, Values.text(json));
+        });
     }
 
     private static Node atNode(FunctionCall call, FunctionCall.Unary function) {
@@ -210,18 +209,17 @@ public final class JsonFunctions {
             if (path != null && places(path) == null)
                 throw call.invalid(i, "a JSON path to one value", "Example: \"order.items{0}.id\"");
         }
-        return call.nullable(
-                values -> {
-                    Object root = parse(values.getFirst());
-                    if (root == null || root instanceof String) return null;
-                    for (int i = 1; i < values.size(); i += stride) {
-                        Object path = values.get(i);
-                        List<Object> places = path == null ? null : places(Values.text(path));
-                        if (places == null) return null;
-                        change(root, places, edit, values.get(i + stride - 1));
-                    }
-                    return JsonTree.text(root);
-                });
+        return call.nullable(values -> {
+            Object root = parse(values.getFirst());
+            if (root == null || root instanceof String) return null;
+            for (int i = 1; i < values.size(); i += stride) {
+                Object path = values.get(i);
+                List<Object> places = path == null ? null : places(Values.text(path));
+                if (places == null) return null;
+                change(root, places, edit, values.get(i + stride - 1));
+            }
+            return JsonTree.text(root);
+        });
     }
 
     /** Returns the member names and the indexes of a path, or null unless it has one target. */

@@ -91,16 +91,14 @@ final class MathFunctions {
     }
 
     private static Node bitwise(FunctionCall call, LongBinaryOperator operator) {
-        return call.strict(
-                values -> {
-                    Long result = null;
-                    for (Object value : values) {
-                        if (!(Values.number(Multivalues.single(value)) instanceof Long bits))
-                            return null;
-                        result = result == null ? bits : operator.applyAsLong(result, bits);
-                    }
-                    return result;
-                });
+        return call.strict(values -> {
+            Long result = null;
+            for (Object value : values) {
+                if (!(Values.number(Multivalues.single(value)) instanceof Long bits)) return null;
+                result = result == null ? bits : operator.applyAsLong(result, bits);
+            }
+            return result;
+        });
     }
 
     private static @Nullable Object extreme(List<@Nullable Object> values, int sign) {

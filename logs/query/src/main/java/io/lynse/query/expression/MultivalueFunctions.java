@@ -54,11 +54,10 @@ final class MultivalueFunctions {
 
     /** Gives null if the first argument has no elements. */
     private static Node onElements(FunctionCall call, OnElements body) {
-        return call.strict(
-                values -> {
-                    List<Object> elements = Multivalues.elementsOrJsonArray(values.getFirst());
-                    return elements.isEmpty() ? null : body.apply(elements, values);
-                });
+        return call.strict(values -> {
+            List<Object> elements = Multivalues.elementsOrJsonArray(values.getFirst());
+            return elements.isEmpty() ? null : body.apply(elements, values);
+        });
     }
 
     private static String text(Object value) {

@@ -166,11 +166,9 @@ public final class Row implements FieldLookup, ChunkRow {
         var fields = new LinkedHashMap<String, @Nullable Object>(stored);
         fields.putAll(values);
         var searched = new ArrayList<Object>();
-        fields.forEach(
-                (name, value) -> {
-                    if (value != null && !ChunkReader.isBuiltIn(resolveAlias(name)))
-                        searched.add(value);
-                });
+        fields.forEach((name, value) -> {
+            if (value != null && !ChunkReader.isBuiltIn(resolveAlias(name))) searched.add(value);
+        });
         return searched;
     }
 
@@ -214,10 +212,9 @@ public final class Row implements FieldLookup, ChunkRow {
         reader = null;
         values.clear();
         values.putAll(kept);
-        kept.forEach(
-                (field, value) -> {
-                    if (value == null) hideArrayPath(field);
-                });
+        kept.forEach((field, value) -> {
+            if (value == null) hideArrayPath(field);
+        });
     }
 
     /** Returns the fields that are not null, in output order, in a new map. */
@@ -231,11 +228,10 @@ public final class Row implements FieldLookup, ChunkRow {
             fields.putAll(reader.fields(position));
             QueryWork.count((long) QueryWork.ITEM_STEPS * fields.size());
         }
-        values.forEach(
-                (name, value) -> {
-                    if (value == null) fields.remove(name);
-                    else fields.put(name, value);
-                });
+        values.forEach((name, value) -> {
+            if (value == null) fields.remove(name);
+            else fields.put(name, value);
+        });
         return fields;
     }
 }

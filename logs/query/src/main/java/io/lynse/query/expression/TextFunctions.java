@@ -52,20 +52,17 @@ public final class TextFunctions {
                     RegexCall.compile(
                             call,
                             (fixed, pattern) ->
-                                    fixed.any(
-                                            value ->
-                                                    Regexes.matcher(pattern, Values.text(value))
-                                                            .find()));
+                                    fixed.any(value ->
+                                            Regexes.matcher(pattern, Values.text(value)).find()));
             case REPLACE ->
                     RegexCall.compile(
                             call,
                             (fixed, pattern) ->
-                                    fixed.eachWithAll(
-                                            all ->
-                                                    replace(
-                                                            Values.text(all.get(0)),
-                                                            pattern,
-                                                            Values.text(all.get(2)))));
+                                    fixed.eachWithAll(all ->
+                                            replace(
+                                                    Values.text(all.get(0)),
+                                                    pattern,
+                                                    Values.text(all.get(2)))));
             case URLDECODE -> call.each(value -> decodeUrl(Values.text(value)));
             case MD5 -> call.each(value -> hash(value, "MD5"));
             case SHA1 -> call.each(value -> hash(value, "SHA-1"));

@@ -44,28 +44,24 @@ final class TimeFunctions {
         ZonedDateTime now = Objects.requireNonNull(Values.time(seconds)).atZone(zone);
         String literal = call.literal(1);
         TimePattern constant = literal == null ? null : TimePattern.compile(literal);
-        return call.each(
-                (text, format) -> {
-                    // As in Splunk, a value that is a time already stays that time.
-                    if (text instanceof Instant) return Values.number(text);
-                    QueryWork.count(PARSE_STEPS);
-                    TimePattern pattern =
-                            constant != null ? constant : TimePattern.compile(Values.text(format));
-                    return Values.number(pattern.parse(Values.text(text), now));
-                });
+        return call.each((text, format) -> {
+            // As in Splunk, a value that is a time already stays that time.
+            if (text instanceof Instant) return Values.number(text);
+            QueryWork.count(PARSE_STEPS);
+            TimePattern pattern =
+                    constant != null ? constant : TimePattern.compile(Values.text(format));
+            return Values.number(pattern.parse(Values.text(text), now));
+        });
     }
 
     private static Node relative(FunctionCall call, ZoneId zone) {
         String literal = call.literal(1);
         TimeExpression constant = literal == null ? null : TimeExpression.parse(literal);
-        return call.each(
-                (value, offset) -> {
-                    Instant time = Values.time(value);
-                    TimeExpression steps =
-                            constant != null ? constant : TimeExpression.parse(Values.text(offset));
-                    return time == null || steps == null
-                            ? null
-                            : Values.number(steps.resolve(time, zone));
-                });
+        return call.each((value, offset) -> {
+            Instant time = Values.time(value);
+            TimeExpression steps =
+                    constant != null ? constant : TimeExpression.parse(Values.text(offset));
+            return time == null || steps == null ? null : Values.number(steps.resolve(time, zone));
+        });
     }
 }

@@ -47,16 +47,15 @@ public final class FieldDetection {
         boolean isJson = members.isObject();
         Set<String> pairsInStrings = isJson ? pairKeys(entry.line()) : Set.of();
         entry.parsed()
-                .forEach(
-                        (name, value) -> {
-                            String key = paths.containsKey(name) ? name : withoutSuffix(name);
-                            List<String> path = paths.get(key);
-                            if (path != null) {
-                                if (isJson) field(fields, name).addMember(value, path);
-                            } else if (!pairsInStrings.contains(key)) {
-                                field(fields, name).addParsed(value, isJson ? "json" : "logfmt");
-                            }
-                        });
+                .forEach((name, value) -> {
+                    String key = paths.containsKey(name) ? name : withoutSuffix(name);
+                    List<String> path = paths.get(key);
+                    if (path != null) {
+                        if (isJson) field(fields, name).addMember(value, path);
+                    } else if (!pairsInStrings.contains(key)) {
+                        field(fields, name).addParsed(value, isJson ? "json" : "logfmt");
+                    }
+                });
     }
 
     private static DetectedField field(Map<String, DetectedField> fields, String name) {

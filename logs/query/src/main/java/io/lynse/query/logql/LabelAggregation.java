@@ -210,11 +210,10 @@ public record LabelAggregation(LabelQuery query, long minNanos, long maxNanos, Q
             hasUncounted |= !cells.isCounted(row);
             cells.add(row);
             if (at + 1 < order.length && slots[(int) order[at + 1]] == slots[row]) continue;
-            cells.drain(
-                    (timeNanos, events, lineBytes) -> {
-                        counted.moveTo(row, timeNanos, lineBytes);
-                        into.addCounted(stream, counted, row, events);
-                    });
+            cells.drain((timeNanos, events, lineBytes) -> {
+                counted.moveTo(row, timeNanos, lineBytes);
+                into.addCounted(stream, counted, row, events);
+            });
             if (hasUncounted) into.addCounted(stream, counted, row, 1);
             hasUncounted = false;
         }

@@ -45,10 +45,8 @@ final class PrometheusFunctions {
                     entry("toTime", TemplateFunction.of(call -> time(number(call)), ANY)),
                     entry(
                             "now",
-                            TemplateFunction.of(
-                                    call ->
-                                            ((GoTime) call.invoke("now")).sinceEpoch(1_000_000)
-                                                    / 1000.0)),
+                            TemplateFunction.of(call ->
+                                    ((GoTime) call.invoke("now")).sinceEpoch(1_000_000) / 1000.0)),
                     entry(
                             "parseDuration",
                             TemplateFunction.of(call -> seconds(call.string(0)), STRING)),

@@ -90,15 +90,14 @@ public final class PatternMiner {
             }
         }
         List<Pattern> patterns = new ArrayList<>();
-        masksByText.forEach(
-                (text, masks) ->
-                        patterns.add(
-                                new Pattern(
-                                        text,
-                                        masks.stream()
-                                                .mapToLong(mask -> counts.getOrDefault(mask, 0L))
-                                                .sum(),
-                                        masks)));
+        masksByText.forEach((text, masks) ->
+                patterns.add(
+                        new Pattern(
+                                text,
+                                masks.stream()
+                                        .mapToLong(mask -> counts.getOrDefault(mask, 0L))
+                                        .sum(),
+                                masks)));
         patterns.sort(
                 Comparator.comparingLong(Pattern::count)
                         .reversed()

@@ -128,10 +128,9 @@ public final class QueryPlanner {
             // What an alias or an array path refers to depends on the other fields of the row.
             boolean hasAlias =
                     fields.stream()
-                            .anyMatch(
-                                    name ->
-                                            !Row.resolveAlias(name).equals(name)
-                                                    || ArrayPath.of(name) != null);
+                            .anyMatch(name ->
+                                    !Row.resolveAlias(name).equals(name)
+                                            || ArrayPath.of(name) != null);
             return hasAlias ? null : List.copyOf(fields);
         }
         return null;

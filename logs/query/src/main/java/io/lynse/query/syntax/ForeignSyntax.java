@@ -299,10 +299,9 @@ final class ForeignSyntax {
         // Under NOT, OR or !=, a term that matches nothing does not empty the result.
         boolean hasAlternatives =
                 tokens.subList(start, end).stream()
-                        .anyMatch(
-                                each ->
-                                        each.getType() == PipelineLexer.OR
-                                                || NEGATION.matcher(each.getText()).matches());
+                        .anyMatch(each ->
+                                each.getType() == PipelineLexer.OR
+                                        || NEGATION.matcher(each.getText()).matches());
         boolean inList = false;
         for (int i = start; i < end; i++) {
             Token token = tokens.get(i);

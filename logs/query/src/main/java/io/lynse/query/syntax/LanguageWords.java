@@ -35,15 +35,13 @@ public final class LanguageWords {
     public static List<String> keywords() {
         Stream<String> tokens =
                 IntStream.rangeClosed(1, PipelineLexer.VOCABULARY.getMaxTokenType())
-                        .mapToObj(
-                                type ->
-                                        PipelineLexer.VOCABULARY
-                                                .getSymbolicName(type)
-                                                .toLowerCase(Locale.ROOT))
-                        .filter(
-                                word ->
-                                        isKeyword(word, PipelineLexer.DEFAULT_MODE)
-                                                || isKeyword(word, PipelineLexer.EXPRESSION));
+                        .mapToObj(type ->
+                                PipelineLexer.VOCABULARY
+                                        .getSymbolicName(type)
+                                        .toLowerCase(Locale.ROOT))
+                        .filter(word ->
+                                isKeyword(word, PipelineLexer.DEFAULT_MODE)
+                                        || isKeyword(word, PipelineLexer.EXPRESSION));
         return Stream.concat(tokens, CONTEXTUAL_KEYWORDS.stream()).distinct().sorted().toList();
     }
 

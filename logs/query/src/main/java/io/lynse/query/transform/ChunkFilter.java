@@ -354,9 +354,8 @@ public final class ChunkFilter {
         Step byRow = byRow(test);
         if (fields.equals(Set.of(LevelField.NAME))) {
             ChunkFilter byLabel =
-                    ofChunks(
-                            (stream, reader, rows) ->
-                                    LevelField.retain(stream, reader, rows, test));
+                    ofChunks((stream, reader, rows) ->
+                            LevelField.retain(stream, reader, rows, test));
             return (stream, reader, rows) -> {
                 if (reader.column(LevelField.NAME) == null) byLabel.retain(stream, reader, rows);
                 else byRow.retain(stream, reader, rows);

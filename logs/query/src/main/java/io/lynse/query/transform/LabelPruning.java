@@ -33,12 +33,11 @@ public final class LabelPruning {
 
     /** Starts to find the chunks of a block that can match. Does not block. */
     public Pending<ChunkCandidates> candidates(String stream, BlockIndex block) {
-        return block.findByLabels(
-                sets -> {
-                    try (ChunkReader reader = sets.open()) {
-                        return matches(stream, reader);
-                    }
-                });
+        return block.findByLabels(sets -> {
+            try (ChunkReader reader = sets.open()) {
+                return matches(stream, reader);
+            }
+        });
     }
 
     /** Returns the chunks of one segment that the selector can match. */

@@ -110,11 +110,10 @@ class PercentileAccumulatorTest {
         for (int i = 0; i < 4_000; i++) accumulator.addDouble(uncounted[i % 4]);
 
         Map.of(4, -3.0, 11, 0.0, 49, 0.0, 51, 0.5, 54, 0.5, 56, 1.0, 94, 1.0, 96, 900.5)
-                .forEach(
-                        (percent, value) ->
-                                assertThat(percentile(accumulator, percent))
-                                        .as("p%d", percent)
-                                        .isEqualTo(value));
+                .forEach((percent, value) ->
+                        assertThat(percentile(accumulator, percent))
+                                .as("p%d", percent)
+                                .isEqualTo(value));
     }
 
     @Test

@@ -158,11 +158,8 @@ class QueryParserTest {
                 | parse xml(a)
                 """;
         queries.lines()
-                .forEach(
-                        query ->
-                                assertThat(failure(query).code())
-                                        .as(query)
-                                        .isEqualTo(INVALID_QUERY));
+                .forEach(query ->
+                        assertThat(failure(query).code()).as(query).isEqualTo(INVALID_QUERY));
     }
 
     @Test

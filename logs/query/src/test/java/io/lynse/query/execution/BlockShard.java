@@ -104,18 +104,17 @@ final class BlockShard implements QueryShard, EventSource, EventView {
                         node.extent().maxTimeNanos() >= minTimeNanos
                                 && node.extent().minTimeNanos() <= maxTimeNanos;
         return split(chunks, 8).stream()
-                .<ChunkTree>map(
-                        block ->
-                                new ChunkTree.Block(
-                                        extentOf(block),
-                                        hash(block.size() == 8),
-                                        false,
-                                        null,
-                                        () ->
-                                                split(block, 2).stream()
-                                                        .map(this::leaf)
-                                                        .filter(overlaps)
-                                                        .toList()))
+                .<ChunkTree>map(block ->
+                        new ChunkTree.Block(
+                                extentOf(block),
+                                hash(block.size() == 8),
+                                false,
+                                null,
+                                () ->
+                                        split(block, 2).stream()
+                                                .map(this::leaf)
+                                                .filter(overlaps)
+                                                .toList()))
                 .filter(overlaps)
                 .toList();
     }

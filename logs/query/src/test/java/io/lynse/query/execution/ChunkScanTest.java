@@ -113,11 +113,10 @@ class ChunkScanTest {
                     var segment = new Segment(hasMatch);
                     return startRead(
                             IntStream.range(0, SEGMENT_CHUNKS)
-                                    .<EventChunk>mapToObj(
-                                            i ->
-                                                    new Chunk(
-                                                            1, number, number, first + i, first + i,
-                                                            segment))
+                                    .<EventChunk>mapToObj(i ->
+                                            new Chunk(
+                                                    1, number, number, first + i, first + i,
+                                                    segment))
                                     .toList());
                 });
     }

@@ -183,10 +183,8 @@ final class CorrelationModels {
                         var matches =
                                 new ArrayList<>(
                                         right.stream()
-                                                .filter(
-                                                        r ->
-                                                                key != null
-                                                                        && key.equals(key(r, keys)))
+                                                .filter(r ->
+                                                        key != null && key.equals(key(r, keys)))
                                                 .limit(max == 0 ? Long.MAX_VALUE : max)
                                                 .toList());
                         if (matches.isEmpty() && !type.equals("inner")) matches.add(Map.of());

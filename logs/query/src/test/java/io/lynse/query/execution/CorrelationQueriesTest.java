@@ -61,11 +61,10 @@ class CorrelationQueriesTest {
 
     private static String text(List<Map<String, Object>> rows, List<String> columns) {
         return rows.stream()
-                .map(
-                        row ->
-                                columns.stream()
-                                        .map(name -> Values.text(row.getOrDefault(name, "-")))
-                                        .collect(Collectors.joining(" ")))
+                .map(row ->
+                        columns.stream()
+                                .map(name -> Values.text(row.getOrDefault(name, "-")))
+                                .collect(Collectors.joining(" ")))
                 .collect(Collectors.joining("; "));
     }
 

@@ -51,14 +51,8 @@ class DeleteQueriesTest implements DeletionTarget {
             if (!applies.test(entry)) return 0;
             entry.getBlocks(0)
                     .getRunsList()
-                    .forEach(
-                            sequence ->
-                                    deleted.add(
-                                            shard.name()
-                                                    + " "
-                                                    + entry.getStream()
-                                                    + " "
-                                                    + sequence));
+                    .forEach(sequence ->
+                            deleted.add(shard.name() + " " + entry.getStream() + " " + sequence));
             return entry.getBlocks(0).getRunsCount();
         };
     }
@@ -254,10 +248,9 @@ class DeleteQueriesTest implements DeletionTarget {
         assertThatThrownBy(() -> cluster.queries.validate(text)).isInstanceOf(QueryException.class);
         assertThatThrownBy(() -> cluster.queries.tail(text, 0, 0))
                 .isInstanceOf(QueryException.class);
-        assertThatThrownBy(
-                        () ->
-                                cluster.queries.delete(
-                                        new LogQuery(text, 0, 1, true), this, TwoShards.minute()))
+        assertThatThrownBy(() ->
+                        cluster.queries.delete(
+                                new LogQuery(text, 0, 1, true), this, TwoShards.minute()))
                 .isInstanceOf(QueryException.class);
     }
 

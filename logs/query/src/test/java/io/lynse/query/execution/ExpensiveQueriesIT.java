@@ -163,14 +163,13 @@ class ExpensiveQueriesIT {
                 started.await();
                 var sum = new ArrayList<Object>();
                 // This thread finds no carrier if the expensive queries compute on virtual threads.
-                Thread.startVirtualThread(
-                                () ->
-                                        queries.run(
-                                                LogQuery.of("from small | stats sum(n) as s"),
-                                                0,
-                                                1,
-                                                row -> sum.add(row.get("s")),
-                                                TwoShards.minute()))
+                Thread.startVirtualThread(() ->
+                                queries.run(
+                                        LogQuery.of("from small | stats sum(n) as s"),
+                                        0,
+                                        1,
+                                        row -> sum.add(row.get("s")),
+                                        TwoShards.minute()))
                         .join();
 
                 assertThat(sum).containsExactly(7L);

@@ -45,11 +45,10 @@ final class FieldModels {
                 "fields - " + pattern,
                 row ->
                         row.keySet()
-                                .removeIf(
-                                        name ->
-                                                matches(pattern, name)
-                                                        && name.startsWith("_")
-                                                                == pattern.startsWith("_")));
+                                .removeIf(name ->
+                                        matches(pattern, name)
+                                                && name.startsWith("_")
+                                                        == pattern.startsWith("_")));
     }
 
     private static void rename(RandomQuery query) {

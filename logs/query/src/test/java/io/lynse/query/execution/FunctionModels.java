@@ -122,17 +122,15 @@ final class FunctionModels {
                 "where %s'%s' %s %s"
                         .formatted(negated ? "not " : "", field.name, operator, other.text()),
                 table ->
-                        table.filter(
-                                row -> {
-                                    Boolean any = field.of(row).isEmpty() ? null : false;
-                                    for (Object element : field.of(row))
-                                        any =
-                                                NaiveValues.or(
-                                                        any,
-                                                        NaiveValues.test(
-                                                                element, operator, other.on(row)));
-                                    return any != null && any != negated;
-                                }));
+                        table.filter(row -> {
+                            Boolean any = field.of(row).isEmpty() ? null : false;
+                            for (Object element : field.of(row))
+                                any =
+                                        NaiveValues.or(
+                                                any,
+                                                NaiveValues.test(element, operator, other.on(row)));
+                            return any != null && any != negated;
+                        }));
     }
 
     private static void eval(RandomQuery query, Multivalue field) {
@@ -163,21 +161,18 @@ final class FunctionModels {
                                         all ->
                                                 join(
                                                         all.stream()
-                                                                .map(
-                                                                        each ->
-                                                                                text(each)
-                                                                                        .codePoints()
-                                                                                        .count()))),
+                                                                .map(each ->
+                                                                        text(each)
+                                                                                .codePoints()
+                                                                                .count()))),
                                 new Call(
                                         "mvjoin(mvfilter(isnum(X)), \";\")",
                                         all ->
                                                 join(
                                                         all.stream()
-                                                                .filter(
-                                                                        each ->
-                                                                                NaiveValues.number(
-                                                                                                each)
-                                                                                        != null)))));
+                                                                .filter(each ->
+                                                                        NaiveValues.number(each)
+                                                                                != null)))));
         String target = query.target();
         query.update(
                 "eval " + target + " = " + call.text.replace("X", field.name),

@@ -129,10 +129,9 @@ final class InMemoryShard implements QueryShard, EventSource {
             var events = new TreeMap<String, Long>();
             all.forEach(each -> events.merge(each.stream(), (long) each.chunk().size(), Long::sum));
             return events.entrySet().stream()
-                    .map(
-                            each ->
-                                    new StreamSummary(
-                                            each.getKey(), each.getValue(), 1, 2, 3, 4, 5, 6, 7, 8))
+                    .map(each ->
+                            new StreamSummary(
+                                    each.getKey(), each.getValue(), 1, 2, 3, 4, 5, 6, 7, 8))
                     .toList();
         }
 

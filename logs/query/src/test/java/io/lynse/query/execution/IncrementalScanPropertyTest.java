@@ -232,13 +232,9 @@ class IncrementalScanPropertyTest {
             var wide = new BlockShard(small, true);
             wide.append(
                     LongStream.rangeClosed(1, 80)
-                            .mapToObj(
-                                    time ->
-                                            event(time)
-                                                    .set(
-                                                            "id",
-                                                            FieldType.STRING,
-                                                            time + "x".repeat(4000)))
+                            .mapToObj(time ->
+                                    event(time)
+                                            .set("id", FieldType.STRING, time + "x".repeat(4000)))
                             .toList());
             for (int round = 0; round < 3; round++) {
                 assertThat(points(wide, query, 10, 80, 10).values()).hasSize(8).containsOnly(10.0);

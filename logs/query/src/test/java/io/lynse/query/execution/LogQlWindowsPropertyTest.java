@@ -80,9 +80,8 @@ class LogQlWindowsPropertyTest {
         try (var shards = new TwoShards()) {
             List<Event> events = fill(shards, random);
             for (int round = 0; round < 8; round++)
-                MODELS.forEach(
-                        (query, model) ->
-                                check(new LogQl(shards.queries), events, query, model, random));
+                MODELS.forEach((query, model) ->
+                        check(new LogQl(shards.queries), events, query, model, random));
         }
     }
 
@@ -135,11 +134,10 @@ class LogQlWindowsPropertyTest {
             for (String group : GROUPS) {
                 double[] values =
                         events.stream()
-                                .filter(
-                                        each ->
-                                                each.group.equals(group)
-                                                        && each.time > last - range
-                                                        && each.time <= last)
+                                .filter(each ->
+                                        each.group.equals(group)
+                                                && each.time > last - range
+                                                && each.time <= last)
                                 .mapToDouble(Event::value)
                                 .toArray();
                 if (values.length > 0) expected.put(group + time, model.applyAsDouble(values));
@@ -155,8 +153,7 @@ class LogQlWindowsPropertyTest {
         }
 
         assertThat(actual.keySet()).as(query).isEqualTo(expected.keySet());
-        expected.forEach(
-                (point, value) ->
-                        assertThat(actual.get(point)).as(query).isCloseTo(value, within(1e-9)));
+        expected.forEach((point, value) ->
+                assertThat(actual.get(point)).as(query).isCloseTo(value, within(1e-9)));
     }
 }

@@ -82,20 +82,12 @@ final class LookupModels {
                         return;
                     List<Object> values =
                             rows().stream()
-                                    .filter(
-                                            each ->
-                                                    IntStream.range(0, keys.size())
-                                                            .allMatch(
-                                                                    i ->
-                                                                            sameText(
-                                                                                    each.get(
-                                                                                            keys
-                                                                                                    .get(
-                                                                                                            i)),
-                                                                                    row.get(
-                                                                                            fields
-                                                                                                    .get(
-                                                                                                            i)))))
+                                    .filter(each ->
+                                            IntStream.range(0, keys.size())
+                                                    .allMatch(i ->
+                                                            sameText(
+                                                                    each.get(keys.get(i)),
+                                                                    row.get(fields.get(i)))))
                                     .flatMap(each -> Stream.ofNullable(each.get(column)))
                                     .toList();
                     NaiveTable.set(
@@ -114,11 +106,10 @@ final class LookupModels {
         boolean filters = query.random.nextBoolean();
         List<Map<String, Object>> rows =
                 rows().stream()
-                        .filter(
-                                row ->
-                                        !filters
-                                                || (row.get("cost") instanceof Number cost
-                                                        && cost.doubleValue() > 2))
+                        .filter(row ->
+                                !filters
+                                        || (row.get("cost") instanceof Number cost
+                                                && cost.doubleValue() > 2))
                         .toList();
         String rest = filters ? "hosts where cost>2" : "hosts";
         if (query.random.nextBoolean()) {

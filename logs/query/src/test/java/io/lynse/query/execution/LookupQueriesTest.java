@@ -175,10 +175,8 @@ class LookupQueriesTest {
         cluster.b.beforeCall =
                 TwoShards.failWith(new LynseError.Unavailable("down", Duration.ZERO));
         var partial = new LogQuery(query, Long.MIN_VALUE, Long.MAX_VALUE, true);
-        assertThatThrownBy(
-                        () ->
-                                cluster.queries.runAndWrite(
-                                        partial, 0, 1, _ -> {}, TwoShards.minute()))
+        assertThatThrownBy(() ->
+                        cluster.queries.runAndWrite(partial, 0, 1, _ -> {}, TwoShards.minute()))
                 .isInstanceOfSatisfying(
                         QueryException.class,
                         failure ->

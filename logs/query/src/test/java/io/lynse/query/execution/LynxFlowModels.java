@@ -224,12 +224,10 @@ final class LynxFlowModels {
                 start + by(by) + end,
                 table ->
                         columns.compute(
-                                        table.update(
-                                                row ->
-                                                        row.put(
-                                                                "_time",
-                                                                minute.apply(
-                                                                        RandomQuery.time(row)))),
+                                        table.update(row ->
+                                                row.put(
+                                                        "_time",
+                                                        minute.apply(RandomQuery.time(row)))),
                                         keys)
                                 .sort(NaiveTable.order("_time", false)));
         query.aggregated(keys, columns.names(), List.of());

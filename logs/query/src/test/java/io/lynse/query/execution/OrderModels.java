@@ -35,12 +35,11 @@ final class OrderModels {
             boolean minus = query.random.nextBoolean();
             terms.add((minus ? "-" : "") + type + "(" + field + ")");
             order =
-                    order.thenComparing(
-                            (a, b) ->
-                                    NaiveValues.sortOrder(
-                                            key(type, a.get(field)),
-                                            key(type, b.get(field)),
-                                            minus != reversed));
+                    order.thenComparing((a, b) ->
+                            NaiveValues.sortOrder(
+                                    key(type, a.get(field)),
+                                    key(type, b.get(field)),
+                                    minus != reversed));
         }
         int limit = query.random.nextInt(3) * 7;
         Comparator<Map<String, Object>> complete = order;
@@ -133,11 +132,9 @@ final class OrderModels {
                     long passing =
                             inOrder(table).stream()
                                     .map(Ranked::fields)
-                                    .takeWhile(
-                                            row ->
-                                                    condition.holds(row)
-                                                            || (acceptsNull
-                                                                    && condition.on(row) == null))
+                                    .takeWhile(row ->
+                                            condition.holds(row)
+                                                    || (acceptsNull && condition.on(row) == null))
                                     .count();
                     return table.head((int) passing + (keepsLast ? 1 : 0));
                 });

@@ -84,11 +84,8 @@ final class PatternModels {
     /** Returns the newest rows that have the greatest line. */
     private static List<Map<String, Object>> examples(Group group) {
         Comparator<Map<String, Object>> order =
-                Comparator.<Map<String, Object>, Instant>comparing(
-                                row ->
-                                        row.containsKey("_time")
-                                                ? RandomQuery.time(row)
-                                                : Instant.MIN)
+                Comparator.<Map<String, Object>, Instant>comparing(row ->
+                                row.containsKey("_time") ? RandomQuery.time(row) : Instant.MIN)
                         .thenComparing(PatternModels::line);
         Map<String, Object> greatest = group.rows().stream().max(order).orElseThrow();
         return group.rows().stream()
@@ -181,12 +178,11 @@ final class PatternModels {
         var byLine = new HashMap<String, Group>();
         for (Group group : best) group.rows().forEach(row -> byLine.put(line(row), group));
         return table.filter(row -> byLine.containsKey(line(row)))
-                .update(
-                        row -> {
-                            Group group = Objects.requireNonNull(byLine.get(line(row)));
-                            row.put("_pattern", group.pattern());
-                            row.put("_score", score(group));
-                        });
+                .update(row -> {
+                    Group group = Objects.requireNonNull(byLine.get(line(row)));
+                    row.put("_pattern", group.pattern());
+                    row.put("_score", score(group));
+                });
     }
 
     private static void cluster(RandomQuery query) {

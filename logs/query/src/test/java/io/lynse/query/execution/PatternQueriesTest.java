@@ -182,14 +182,13 @@ class PatternQueriesTest {
             small.a.append(
                     "main",
                     IntStream.range(0, 3000)
-                            .mapToObj(
-                                    n ->
-                                            event(
-                                                    n,
-                                                    Integer.toBinaryString(n)
-                                                            .replace("0", "x ")
-                                                            .replace("1", "y "),
-                                                    "a"))
+                            .mapToObj(n ->
+                                    event(
+                                            n,
+                                            Integer.toBinaryString(n)
+                                                    .replace("0", "x ")
+                                                    .replace("1", "y "),
+                                            "a"))
                             .toList());
 
             assertThatExceptionOfType(QueryException.class)

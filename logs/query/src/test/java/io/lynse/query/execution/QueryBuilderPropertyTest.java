@@ -82,99 +82,86 @@ class QueryBuilderPropertyTest {
 
     @Test
     void aFieldNameSelectsOneField() {
-        forHostileText(
-                (shards, name) -> {
-                    shards.a.append(
-                            InMemoryShard.event(1, name, "wanted", "k", "x"),
-                            InMemoryShard.event(2, name + "\\", "other"),
-                            InMemoryShard.event(3, name + "\"", "other"));
+        forHostileText((shards, name) -> {
+            shards.a.append(
+                    InMemoryShard.event(1, name, "wanted", "k", "x"),
+                    InMemoryShard.event(2, name + "\\", "other"),
+                    InMemoryShard.event(3, name + "\"", "other"));
 
-                    assertThat(run(shards, MAIN.pipe("top ? ?", number(5), field(name))))
-                            .extracting(row -> row.get(name))
-                            .containsExactly("wanted");
-                    assertThat(
-                                    run(
-                                            shards,
-                                            MAIN.pipe(
-                                                    "stats count(?) as n, dc(?) as d",
-                                                    field(name),
-                                                    field(name))))
-                            .containsExactly(Map.of("n", 1L, "d", 1L));
-                    assertThat(
-                                    run(
-                                            shards,
-                                            MAIN.pipe(
-                                                    "stats count by ?",
-                                                    fields(List.of(name, "k")))))
-                            .containsOnlyOnce(Map.of(name, "wanted", "k", "x", "count", 1L));
-                    assertThat(
-                                    run(
-                                            shards,
-                                            MAIN.pipe("timechart span=? count", seconds(60))
-                                                    .clause("by ?", field(name))))
-                            .extracting(row -> row.get(name))
-                            .containsOnlyOnce("wanted")
-                            .doesNotContain("other");
-                });
+            assertThat(run(shards, MAIN.pipe("top ? ?", number(5), field(name))))
+                    .extracting(row -> row.get(name))
+                    .containsExactly("wanted");
+            assertThat(
+                            run(
+                                    shards,
+                                    MAIN.pipe(
+                                            "stats count(?) as n, dc(?) as d",
+                                            field(name),
+                                            field(name))))
+                    .containsExactly(Map.of("n", 1L, "d", 1L));
+            assertThat(run(shards, MAIN.pipe("stats count by ?", fields(List.of(name, "k")))))
+                    .containsOnlyOnce(Map.of(name, "wanted", "k", "x", "count", 1L));
+            assertThat(
+                            run(
+                                    shards,
+                                    MAIN.pipe("timechart span=? count", seconds(60))
+                                            .clause("by ?", field(name))))
+                    .extracting(row -> row.get(name))
+                    .containsOnlyOnce("wanted")
+                    .doesNotContain("other");
+        });
     }
 
     @Test
     void aStringEqualsOneValue() {
-        forHostileText(
-                (shards, value) -> {
-                    // The letter keeps the comparison from being numeric.
-                    String wanted = "v" + value;
-                    shards.a.append(
-                            InMemoryShard.event(1, "n", 1, "v", wanted),
-                            InMemoryShard.event(2, "n", 2, "v", wanted + "\\"),
-                            InMemoryShard.event(3, "n", 3, "v", wanted + "\""));
+        forHostileText((shards, value) -> {
+            // The letter keeps the comparison from being numeric.
+            String wanted = "v" + value;
+            shards.a.append(
+                    InMemoryShard.event(1, "n", 1, "v", wanted),
+                    InMemoryShard.event(2, "n", 2, "v", wanted + "\\"),
+                    InMemoryShard.event(3, "n", 3, "v", wanted + "\""));
 
-                    assertThat(
-                                    run(
-                                            shards,
-                                            MAIN.pipe("where v = ?", string(wanted))
-                                                    .pipe("table n")))
-                            .containsExactly(Map.of("n", 1L));
-                });
+            assertThat(run(shards, MAIN.pipe("where v = ?", string(wanted)).pipe("table n")))
+                    .containsExactly(Map.of("n", 1L));
+        });
     }
 
     @Test
     void aStreamNameSelectsOneStream() {
-        forHostileText(
-                (shards, text) -> {
-                    String stream = text.replace('*', '_');
-                    shards.a.append(stream, List.of(InMemoryShard.event(1, "n", 1)));
-                    shards.a.append(stream + "x", List.of(InMemoryShard.event(2, "n", 2)));
-                    shards.a.append(InMemoryShard.event(3, "n", 3));
+        forHostileText((shards, text) -> {
+            String stream = text.replace('*', '_');
+            shards.a.append(stream, List.of(InMemoryShard.event(1, "n", 1)));
+            shards.a.append(stream + "x", List.of(InMemoryShard.event(2, "n", 2)));
+            shards.a.append(InMemoryShard.event(3, "n", 3));
 
-                    assertThat(run(shards, QueryBuilder.from(stream).pipe("table n")))
-                            .containsExactly(Map.of("n", 1L));
-                });
+            assertThat(run(shards, QueryBuilder.from(stream).pipe("table n")))
+                    .containsExactly(Map.of("n", 1L));
+        });
     }
 
     @Test
     void aLogQlQueryIsOneArgument() {
-        forHostileText(
-                (shards, text) -> {
-                    String line = "<" + text + ">";
-                    shards.a.append(
-                            new LogEvent().reset(line).setTime(1),
-                            new LogEvent().reset("<" + text + "\\>").setTime(2));
-                    String query = "{index=\"main\"} |= " + string(line).text();
-                    var lines = new ArrayList<String>();
+        forHostileText((shards, text) -> {
+            String line = "<" + text + ">";
+            shards.a.append(
+                    new LogEvent().reset(line).setTime(1),
+                    new LogEvent().reset("<" + text + "\\>").setTime(2));
+            String query = "{index=\"main\"} |= " + string(line).text();
+            var lines = new ArrayList<String>();
 
-                    new LogQl(shards.queries)
-                            .entries(
-                                    query,
-                                    0,
-                                    10,
-                                    10,
-                                    LogQl.Direction.BACKWARD,
-                                    entry -> lines.add(entry.line()),
-                                    TwoShards.minute());
+            new LogQl(shards.queries)
+                    .entries(
+                            query,
+                            0,
+                            10,
+                            10,
+                            LogQl.Direction.BACKWARD,
+                            entry -> lines.add(entry.line()),
+                            TwoShards.minute());
 
-                    assertThat(lines).containsExactly(line);
-                });
+            assertThat(lines).containsExactly(line);
+        });
     }
 
     @Test

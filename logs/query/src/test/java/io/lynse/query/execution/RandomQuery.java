@@ -152,12 +152,8 @@ final class RandomQuery {
         text.append(sources);
         String list = sources.isEmpty() ? "main" : sources.replaceFirst("from |index=", "");
         streams = Pattern.compile(list.replace("*", ".*").replace(", ", "|"));
-        steps.add(
-                table ->
-                        table.filter(
-                                row ->
-                                        streams.matcher(String.valueOf(row.get("index")))
-                                                .matches()));
+        steps.add(table ->
+                table.filter(row -> streams.matcher(String.valueOf(row.get("index"))).matches()));
     }
 
     /** A first search that tests the index selects the streams, if the query names none. */
@@ -358,10 +354,9 @@ final class RandomQuery {
             add(
                     "where _time " + operator + " " + operand,
                     table ->
-                            table.filter(
-                                    row ->
-                                            Boolean.TRUE.equals(
-                                                    NaiveValues.test(time(row), operator, bound))));
+                            table.filter(row ->
+                                    Boolean.TRUE.equals(
+                                            NaiveValues.test(time(row), operator, bound))));
         } else if (random.nextInt(3) == 0) {
             String name = target();
             update(

@@ -89,18 +89,17 @@ final class RandomShard implements EventSource, EventView {
 
     private static LogEvent encode(Map<String, Object> fields) {
         var event = new LogEvent().reset(String.valueOf(fields.get("_raw"))).setTime(nanos(fields));
-        fields.forEach(
-                (name, value) -> {
-                    if (NOT_STORED.contains(name)) return;
-                    FieldType type =
-                            switch (value) {
-                                case Long _ -> FieldType.LONG;
-                                case Double _ -> FieldType.DOUBLE;
-                                case Boolean _ -> FieldType.BOOLEAN;
-                                default -> FieldType.STRING;
-                            };
-                    event.set(name, type, value.toString());
-                });
+        fields.forEach((name, value) -> {
+            if (NOT_STORED.contains(name)) return;
+            FieldType type =
+                    switch (value) {
+                        case Long _ -> FieldType.LONG;
+                        case Double _ -> FieldType.DOUBLE;
+                        case Boolean _ -> FieldType.BOOLEAN;
+                        default -> FieldType.STRING;
+                    };
+            event.set(name, type, value.toString());
+        });
         return event;
     }
 
@@ -125,15 +124,12 @@ final class RandomShard implements EventSource, EventView {
     @Override
     public List<StreamSummary> streams() {
         var streams = new ArrayList<StreamSummary>();
-        chunks.forEach(
-                (name, list) -> {
-                    long events = list.stream().mapToLong(EventChunk::size).sum();
-                    long min =
-                            list.stream().mapToLong(EventChunk::minTimeNanos).min().orElseThrow();
-                    long max =
-                            list.stream().mapToLong(EventChunk::maxTimeNanos).max().orElseThrow();
-                    streams.add(new StreamSummary(name, events, events, 0, 0, 1, 0, min, max, 0));
-                });
+        chunks.forEach((name, list) -> {
+            long events = list.stream().mapToLong(EventChunk::size).sum();
+            long min = list.stream().mapToLong(EventChunk::minTimeNanos).min().orElseThrow();
+            long max = list.stream().mapToLong(EventChunk::maxTimeNanos).max().orElseThrow();
+            streams.add(new StreamSummary(name, events, events, 0, 0, 1, 0, min, max, 0));
+        });
         return streams;
     }
 

@@ -52,11 +52,10 @@ class ResultHintsTest {
     void namesTheStreamsThatAQueryWithoutASourceOmits(String query, boolean omits) {
         assertThat(shards.queries.omittedStreams(query).stream())
                 .hasSize(omits ? 1 : 0)
-                .allSatisfy(
-                        hint -> {
-                            assertThat(hint.code()).isEqualTo(QueryHint.Code.DEFAULT_STREAM);
-                            assertThat(hint.suggestion()).contains("'nginx'");
-                        });
+                .allSatisfy(hint -> {
+                    assertThat(hint.code()).isEqualTo(QueryHint.Code.DEFAULT_STREAM);
+                    assertThat(hint.suggestion()).contains("'nginx'");
+                });
     }
 
     @Test
@@ -104,11 +103,10 @@ class ResultHintsTest {
     void namesTheCause(String query, QueryHint.Code code, String suggested) {
         assertThat(hints(query))
                 .singleElement()
-                .satisfies(
-                        hint -> {
-                            assertThat(hint.code()).isEqualTo(code);
-                            assertThat(hint.suggestion()).contains(suggested);
-                        });
+                .satisfies(hint -> {
+                    assertThat(hint.code()).isEqualTo(code);
+                    assertThat(hint.suggestion()).contains(suggested);
+                });
     }
 
     @ParameterizedTest

@@ -104,11 +104,10 @@ class ShardSplitPropertyTest {
         System.out.println("ShardSplitPropertyTest: compared " + compared + " queries");
         failures.sort(Comparator.comparingInt(failure -> failure.indexOf('\n')));
         assertThat(failures)
-                .withFailMessage(
-                        () ->
-                                failures.size()
-                                        + " queries failed. The shortest:\n"
-                                        + String.join("\n", failures.stream().limit(10).toList()))
+                .withFailMessage(() ->
+                        failures.size()
+                                + " queries failed. The shortest:\n"
+                                + String.join("\n", failures.stream().limit(10).toList()))
                 .isEmpty();
         assertThat(compared).isGreaterThan(seeds * QUERIES_PER_SEED / 3);
     }
@@ -270,10 +269,8 @@ class ShardSplitPropertyTest {
         long limit = random.nextInt(3) == 0 ? random.nextInt(1, 30) : Long.MAX_VALUE;
         var inRange =
                 events.stream()
-                        .filter(
-                                event ->
-                                        RandomShard.nanos(event) >= from
-                                                && RandomShard.nanos(event) < to);
+                        .filter(event ->
+                                RandomShard.nanos(event) >= from && RandomShard.nanos(event) < to);
         List<Ranked> expected = query.evaluate(inRange.toList()).rows();
         String request = "range [%d, %d), offset %d, limit %d".formatted(from, to, offset, limit);
         for (DistributedQueries cluster : clusters) {

@@ -30,22 +30,18 @@ class SharedLabelsTest {
         shards.a.append(
                 "web",
                 IntStream.range(0, 300)
-                        .mapToObj(
-                                n ->
-                                        event(
-                                                n + 1,
-                                                (n % 3 == 0 ? "ERROR" : "ok")
-                                                        + " n="
-                                                        + n % 7
-                                                        + " pod=x",
-                                                "pod",
-                                                LONG_NAME + n % 2,
-                                                "zone",
-                                                "z" + n % 5,
-                                                "_labels",
-                                                "pod",
-                                                "_metadata",
-                                                "zone"))
+                        .mapToObj(n ->
+                                event(
+                                        n + 1,
+                                        (n % 3 == 0 ? "ERROR" : "ok") + " n=" + n % 7 + " pod=x",
+                                        "pod",
+                                        LONG_NAME + n % 2,
+                                        "zone",
+                                        "z" + n % 5,
+                                        "_labels",
+                                        "pod",
+                                        "_metadata",
+                                        "zone"))
                         .toList());
         shards.a.append("web", List.of(event(400, "not pushed", "host", "h1", "labels", "own")));
     }

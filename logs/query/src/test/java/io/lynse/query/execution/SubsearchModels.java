@@ -23,11 +23,8 @@ final class SubsearchModels {
                 "search " + (negated ? "NOT [" : "[") + text + "]",
                 table -> {
                     List<Map<String, Object>> found = inner.evaluate(query.events()).fields();
-                    return table.filter(
-                            row ->
-                                    negated
-                                            != found.stream()
-                                                    .anyMatch(each -> matches(row, each, fields)));
+                    return table.filter(row ->
+                            negated != found.stream().anyMatch(each -> matches(row, each, fields)));
                 });
     }
 

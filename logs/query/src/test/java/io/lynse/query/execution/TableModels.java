@@ -75,15 +75,14 @@ final class TableModels {
                     NaiveTable table = input.filter(row -> row.containsKey("cx"));
                     List<String> kept = bestSeries(table, function, limit);
                     table =
-                            table.update(
-                                    row -> {
-                                        Object y = row.get("cy");
-                                        String name = usesNull ? "NULL" : null;
-                                        if (y != null) name = NaiveValues.text(y);
-                                        if (y != null && !kept.contains(name))
-                                            name = usesOther ? "OTHER" : null;
-                                        set(row, "cy", name);
-                                    });
+                            table.update(row -> {
+                                Object y = row.get("cy");
+                                String name = usesNull ? "NULL" : null;
+                                if (y != null) name = NaiveValues.text(y);
+                                if (y != null && !kept.contains(name))
+                                    name = usesOther ? "OTHER" : null;
+                                set(row, "cy", name);
+                            });
                     table = table.filter(row -> row.containsKey("cy"));
                     var rows = new ArrayList<Map<String, Object>>();
                     for (NaiveTable group : table.groups(List.of("cx"))) {

@@ -18,10 +18,8 @@ class TailPageStartTest {
         var position = new RowPosition(List.of(), 1, 1);
         List<ResultPage.EncodedRow> rows =
                 Arrays.stream(seconds)
-                        .mapToObj(
-                                each ->
-                                        Map.<String, Object>of(
-                                                "_time", Instant.ofEpochSecond(each)))
+                        .mapToObj(each ->
+                                Map.<String, Object>of("_time", Instant.ofEpochSecond(each)))
                         .map(row -> ResultPage.encodeRow(position, row, null, new ValueOutput()))
                         .toList();
         return TailPageStart.of(ResultPage.encode(new ResultPage.Header(1, 0, 0, hasMore), rows));

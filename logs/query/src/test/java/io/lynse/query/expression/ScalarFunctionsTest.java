@@ -235,10 +235,8 @@ class ScalarFunctionsTest {
         checkFails("mvrange(0, 9999) = mvrange(0, 9999)", Code.QUERY_TOO_LARGE);
 
         var scope = new ElementScope(_ -> Collections.nCopies(1 << 20, 1L), "a");
-        assertThatThrownBy(
-                        () ->
-                                IntStream.range(0, 99)
-                                        .forEach(_ -> new ElementScope(scope, "b").get("c")))
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 99).forEach(_ -> new ElementScope(scope, "b").get("c")))
                 .isInstanceOf(QueryException.class);
     }
 

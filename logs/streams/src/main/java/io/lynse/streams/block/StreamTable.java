@@ -310,10 +310,8 @@ public final class StreamTable implements AutoCloseable {
         List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
         synchronized (this) {
             expired = removeBlocks(expired);
-            expired.forEach(
-                    block ->
-                            expiredAhead.merge(
-                                    block.stream(), lsn, BinaryOperator.maxBy(Lsn::compareTo)));
+            expired.forEach(block ->
+                    expiredAhead.merge(block.stream(), lsn, BinaryOperator.maxBy(Lsn::compareTo)));
             if (!expired.isEmpty()) onEventsChanged(changed);
         }
         return release(expired);

@@ -207,12 +207,11 @@ public final class StreamView implements EventView {
 
     private Stream<LostBlock> describeLost(Predicate<RemoteSegment> isLost) {
         return allBlocks()
-                .flatMap(
-                        block ->
-                                block.remote().stream()
-                                        .filter(isLost)
-                                        .limit(1)
-                                        .map(segment -> describeLost(block, segment)));
+                .flatMap(block ->
+                        block.remote().stream()
+                                .filter(isLost)
+                                .limit(1)
+                                .map(segment -> describeLost(block, segment)));
     }
 
     private static LostBlock describeLost(EventBlock block, RemoteSegment segment) {
@@ -279,17 +278,15 @@ public final class StreamView implements EventView {
                     });
         }
         var entry = DeleteEvents.newBuilder().setStream(stream).setErasureLsn(erasureLsn.value());
-        byBlock.forEach(
-                (firstSequence, totals) -> {
-                    long[] deltas =
-                            SequenceSet.of(totals.sequences.build().sorted().toArray()).deltas();
-                    if (deltas.length == 0) return;
-                    entry.addBlocksBuilder()
-                            .setFirstSequence(firstSequence)
-                            .addAllRuns(LongStream.of(deltas).boxed().toList())
-                            .setRawBytes(totals.rawBytes)
-                            .setEventHash(totals.eventHash);
-                });
+        byBlock.forEach((firstSequence, totals) -> {
+            long[] deltas = SequenceSet.of(totals.sequences.build().sorted().toArray()).deltas();
+            if (deltas.length == 0) return;
+            entry.addBlocksBuilder()
+                    .setFirstSequence(firstSequence)
+                    .addAllRuns(LongStream.of(deltas).boxed().toList())
+                    .setRawBytes(totals.rawBytes)
+                    .setEventHash(totals.eventHash);
+        });
         return entry.build();
     }
 

@@ -110,12 +110,10 @@ public final class StreamCommit implements AutoCloseable {
         manifest.blocks()
                 .filter(block -> firstSequences.contains(block.firstSequence()))
                 .flatMap(block -> block.segments().stream())
-                .forEach(
-                        segment -> {
-                            complete = false;
-                            if (retained.remove(segment.fileName()))
-                                directory.release(segment.fileName());
-                        });
+                .forEach(segment -> {
+                    complete = false;
+                    if (retained.remove(segment.fileName())) directory.release(segment.fileName());
+                });
     }
 
     /** Returns false if {@link #releaseBlocks} gave up a file. */

@@ -170,10 +170,9 @@ public final class StreamMerger implements AutoCloseable {
         try {
             if (retained.size() < inputs.size()) return true; // expired or remote
             StoredSegment merged =
-                    output.write(
-                            writer -> {
-                                for (StoredSegment input : inputs) writer.addAll(input.file());
-                            });
+                    output.write(writer -> {
+                        for (StoredSegment input : inputs) writer.addAll(input.file());
+                    });
             table.publishMerge(block, inputs, merged);
             merged.release();
             counters.merges().increment();
@@ -196,10 +195,8 @@ public final class StreamMerger implements AutoCloseable {
                 && !block.isRemote()
                 && block.buffer().isEmpty()
                 && block.segments().stream()
-                        .noneMatch(
-                                segment ->
-                                        segment.corruption() != null
-                                                && deletedIn(block, segment) > 0);
+                        .noneMatch(segment ->
+                                segment.corruption() != null && deletedIn(block, segment) > 0);
     }
 
     private static long deletedIn(EventBlock block, StoredSegment segment) {

@@ -42,22 +42,20 @@ final class ObjectReader {
      * @throws LynseException Unavailable if the store fails, or if the object is lost
      */
     <T> T decode(Function<SegmentInput, T> decode) {
-        return verified(
-                usesCache ->
-                        decode.apply(
-                                new ForwardingInput(
-                                        object, (range, into) -> read(range, into, usesCache))));
+        return verified(usesCache ->
+                decode.apply(
+                        new ForwardingInput(
+                                object, (range, into) -> read(range, into, usesCache))));
     }
 
     /** Reads and verifies a frame, or a page of a filter. */
     void readFrame(ByteRange frame, byte[] into) {
-        verified(
-                usesCache -> {
-                    read(frame, into, usesCache);
-                    if (ChunkLayout.endsWithChecksum(into, 0, frame.bytes())) return true;
-                    throw new CorruptSegmentException(
-                            object.location(), "checksum mismatch at offset " + frame.offset());
-                });
+        verified(usesCache -> {
+            read(frame, into, usesCache);
+            if (ChunkLayout.endsWithChecksum(into, 0, frame.bytes())) return true;
+            throw new CorruptSegmentException(
+                    object.location(), "checksum mismatch at offset " + frame.offset());
+        });
     }
 
     private <T> T verified(Function<Boolean, T> read) {

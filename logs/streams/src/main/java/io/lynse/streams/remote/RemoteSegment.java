@@ -72,11 +72,10 @@ public final class RemoteSegment {
     public static Set<String> indexFileNames(StreamManifest manifest) {
         return manifest.streams().stream()
                 .flatMap(stream -> stream.blocks().stream())
-                .flatMap(
-                        block ->
-                                Stream.concat(
-                                        block.objects().stream().map(SegmentObject::key),
-                                        Stream.ofNullable(block.summary()).map(SummaryObject::key)))
+                .flatMap(block ->
+                        Stream.concat(
+                                block.objects().stream().map(SegmentObject::key),
+                                Stream.ofNullable(block.summary()).map(SummaryObject::key)))
                 .map(RemoteObject::cacheFileName)
                 .collect(Collectors.toSet());
     }
@@ -130,12 +129,10 @@ public final class RemoteSegment {
         if (cached != null) return () -> chunks(cached);
         IndexCopy copy = indexCopy;
         return (copy == null || remote.cached.isIndexed(tail()) ? startTail() : startCopy(copy))
-                .map(
-                        loaded ->
-                                chunks(
-                                        index.putIfAbsent(
-                                                loaded,
-                                                CachedIndex.CHUNK_BYTES * loaded.chunkCount())));
+                .map(loaded ->
+                        chunks(
+                                index.putIfAbsent(
+                                        loaded, CachedIndex.CHUNK_BYTES * loaded.chunkCount())));
     }
 
     private List<EventChunk> chunks(SegmentIndex loaded) {

@@ -53,18 +53,17 @@ final class SegmentDownloads {
     /** Reads a range. The caller verifies the checksums of the frames in it. */
     RangeBuffer read(String key, ByteRange range, QueryControl control) {
         var bytes = ByteBuffer.allocate(range.bytes());
-        limit.run(
-                () -> {
-                    ObjectStore counted = countRequest(key);
-                    control.addStoreReads(new StoreReads(1, 0));
-                    try (InputStream in = counted.get(key, range.offset(), range.bytes())) {
-                        transfer(key, in, range.bytes(), bytes::put);
-                    } catch (IOException | ObjectStoreException failure) {
-                        throw failed(key, failure);
-                    } finally {
-                        control.addStoreReads(new StoreReads(0, bytes.position()));
-                    }
-                });
+        limit.run(() -> {
+            ObjectStore counted = countRequest(key);
+            control.addStoreReads(new StoreReads(1, 0));
+            try (InputStream in = counted.get(key, range.offset(), range.bytes())) {
+                transfer(key, in, range.bytes(), bytes::put);
+            } catch (IOException | ObjectStoreException failure) {
+                throw failed(key, failure);
+            } finally {
+                control.addStoreReads(new StoreReads(0, bytes.position()));
+            }
+        });
         return new RangeBuffer(range, bytes.array());
     }
 

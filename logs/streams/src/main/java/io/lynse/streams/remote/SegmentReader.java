@@ -82,26 +82,23 @@ final class SegmentReader implements SegmentIndex.ChunkSource {
     /** Decodes the directories to the heap, because the disk cache may have no room for them. */
     private Pending<Boolean> prefetchDirectories(List<Integer> chunks) {
         return object.prefetch(chunks.stream().map(index::directory).toList(), segment.indexKind())
-                .map(
-                        fetched -> {
-                            if (fetched) for (int chunk : chunks) index.layout(chunk, openIndex());
-                            return fetched;
-                        });
+                .map(fetched -> {
+                    if (fetched) for (int chunk : chunks) index.layout(chunk, openIndex());
+                    return fetched;
+                });
     }
 
     private Pending<Boolean> prefetchFilters(IntStream chunks) {
         var ranges = new ArrayList<ByteRange>();
-        chunks.forEach(
-                chunk -> {
-                    ChunkLayout layout = findLayout(chunk);
-                    if (layout != null) ranges.addAll(layout.indexedRanges());
-                });
+        chunks.forEach(chunk -> {
+            ChunkLayout layout = findLayout(chunk);
+            if (layout != null) ranges.addAll(layout.indexedRanges());
+        });
         return object.prefetch(ranges, segment.indexKind())
-                .map(
-                        fetched -> {
-                            if (fetched) object.cache.filterFetches.increment();
-                            return fetched;
-                        });
+                .map(fetched -> {
+                    if (fetched) object.cache.filterFetches.increment();
+                    return fetched;
+                });
     }
 
     private List<ByteRange> columns(int chunk, Set<String> fields) {

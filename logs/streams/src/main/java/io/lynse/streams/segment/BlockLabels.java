@@ -110,16 +110,14 @@ public final class BlockLabels implements AutoCloseable {
 
         void add(int ordinal, Map<Key, RowCounts> chunk) {
             countedChunks.set(ordinal);
-            chunk.forEach(
-                    (key, minutes) -> {
-                        Key stored =
-                                resolution == Resolution.WHOLE ? new Key(key.set, List.of()) : key;
-                        RowCounts row = rows.computeIfAbsent(stored, _ -> new RowCounts());
-                        cells -= row.size();
-                        row.addAll(minutes, resolution);
-                        cells += row.size();
-                        longestRow = Math.max(longestRow, row.size());
-                    });
+            chunk.forEach((key, minutes) -> {
+                Key stored = resolution == Resolution.WHOLE ? new Key(key.set, List.of()) : key;
+                RowCounts row = rows.computeIfAbsent(stored, _ -> new RowCounts());
+                cells -= row.size();
+                row.addAll(minutes, resolution);
+                cells += row.size();
+                longestRow = Math.max(longestRow, row.size());
+            });
         }
     }
 
@@ -157,14 +155,13 @@ public final class BlockLabels implements AutoCloseable {
 
     /** Adds the next segment of the block. Reads its events, so it can have any version. */
     public void add(SegmentFile segment) throws IOException {
-        segment.readForMaintenance(
-                () -> {
-                    for (SegmentChunk chunk : segment.index()) {
-                        if (hasRoom()) add(firstSequences.size(), count(chunk));
-                        firstSequences.add(chunk.firstSequence());
-                        updateCharge();
-                    }
-                });
+        segment.readForMaintenance(() -> {
+            for (SegmentChunk chunk : segment.index()) {
+                if (hasRoom()) add(firstSequences.size(), count(chunk));
+                firstSequences.add(chunk.firstSequence());
+                updateCharge();
+            }
+        });
     }
 
     /** The section {@code WHOLE} has the fewest rows and cells, so the others stop with it. */
@@ -196,12 +193,11 @@ public final class BlockLabels implements AutoCloseable {
             if (!reader.fieldNames().contains(PushedLabels.LABELS)) return counts;
             var decoder = new ChunkDecoder(chunk);
             Function<LogEvent, List<String>> levels = LogQl.levelReader(reader);
-            decoder.forEachEvent(
-                    (_, event) ->
-                            counts.computeIfAbsent(
-                                            new Key(sets.ofPushed(event), levels.apply(event)),
-                                            _ -> new RowCounts())
-                                    .add(event));
+            decoder.forEachEvent((_, event) ->
+                    counts.computeIfAbsent(
+                                    new Key(sets.ofPushed(event), levels.apply(event)),
+                                    _ -> new RowCounts())
+                            .add(event));
             if (RowCounts.mayHaveMetadata(reader.fieldNames()))
                 counts.values().forEach(RowCounts::markHiddenMetadata);
         }

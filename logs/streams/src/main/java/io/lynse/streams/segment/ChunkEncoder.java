@@ -74,10 +74,9 @@ final class ChunkEncoder {
      */
     ChunkEncoder next() {
         var next = new ChunkEncoder();
-        columns.forEach(
-                (name, column) -> {
-                    if (column.isWorthReusing(count)) next.reusable.put(name, column);
-                });
+        columns.forEach((name, column) -> {
+            if (column.isWorthReusing(count)) next.reusable.put(name, column);
+        });
         next.content = content;
         next.times = times;
         next.sequences = sequences;

@@ -34,11 +34,10 @@ public final class ChunkEvents {
             }
             case SegmentChunk local ->
                     local.file()
-                            .readForQuery(
-                                    () -> {
-                                        new ChunkDecoder(local).forEachEvent(visitor::accept);
-                                        return local;
-                                    });
+                            .readForQuery(() -> {
+                                new ChunkDecoder(local).forEachEvent(visitor::accept);
+                                return local;
+                            });
             case SegmentIndex.LocatedChunk remote -> remote.forEachEvent(visitor);
             default ->
                     throw new IllegalArgumentException(

@@ -68,13 +68,12 @@ public final class ChunkTexts {
      */
     public void forEach(int runLengthMin, TextConsumer consumer) throws IOException {
         chunk.file()
-                .readForMaintenance(
-                        () -> {
-                            var decoder = new ChunkDecoder(chunk);
-                            listValues(decoder, runLengthMin, consumer);
-                            listLiterals(decoder, consumer);
-                            listEscapedRows(decoder, runLengthMin, consumer);
-                        });
+                .readForMaintenance(() -> {
+                    var decoder = new ChunkDecoder(chunk);
+                    listValues(decoder, runLengthMin, consumer);
+                    listLiterals(decoder, consumer);
+                    listEscapedRows(decoder, runLengthMin, consumer);
+                });
     }
 
     private void listValues(ChunkDecoder decoder, int lengthMin, TextConsumer consumer) {

@@ -38,11 +38,9 @@ public record DeletedEvents(Lsn lsn, SequenceSet sequences, long rawBytes, long 
             return inRange;
         List<DeletedEvents> near =
                 deleted.stream()
-                        .filter(
-                                each ->
-                                        each.sequences.count(
-                                                        chunk.firstSequence(), chunk.lastSequence())
-                                                > 0)
+                        .filter(each ->
+                                each.sequences.count(chunk.firstSequence(), chunk.lastSequence())
+                                        > 0)
                         .toList();
         return Arrays.stream(sequences.get()).filter(each -> contains(near, each)).count();
     }

@@ -72,15 +72,13 @@ final class LabelTable {
         var sets = new LabelSets();
         LabelCounts counts = table.counts();
         new ChunkDecoder(table.sets())
-                .forEachEvent(
-                        (sequence, row) ->
-                                byChunk.computeIfAbsent(row.timeNanos(), _ -> new HashMap<>())
-                                        .put(
-                                                sets.ofPushed(row),
-                                                counts == null
-                                                        ? new RowCounts()
-                                                        : RowCounts.copyOf(
-                                                                counts, (int) sequence - 1)));
+                .forEachEvent((sequence, row) ->
+                        byChunk.computeIfAbsent(row.timeNanos(), _ -> new HashMap<>())
+                                .put(
+                                        sets.ofPushed(row),
+                                        counts == null
+                                                ? new RowCounts()
+                                                : RowCounts.copyOf(counts, (int) sequence - 1)));
         return byChunk;
     }
 }

@@ -75,12 +75,11 @@ final class SegmentChunkReader implements ChunkReader {
 
     @Override
     public String raw(int row) {
-        return file.readForQuery(
-                () -> {
-                    line.truncate(0);
-                    decoder().appendRaw(row, line);
-                    return new String(line.array(), 0, line.size(), StandardCharsets.UTF_8);
-                });
+        return file.readForQuery(() -> {
+            line.truncate(0);
+            decoder().appendRaw(row, line);
+            return new String(line.array(), 0, line.size(), StandardCharsets.UTF_8);
+        });
     }
 
     @Override
@@ -136,11 +135,10 @@ final class SegmentChunkReader implements ChunkReader {
     @Override
     public boolean mayHaveValue(String field, String asciiText) {
         byte[] text = lowerCase(asciiText);
-        return file.readForQuery(
-                () -> {
-                    ColumnDecoder column = decoder().column(field);
-                    return column != null && column.mayHaveValue(text);
-                });
+        return file.readForQuery(() -> {
+            ColumnDecoder column = decoder().column(field);
+            return column != null && column.mayHaveValue(text);
+        });
     }
 
     @Override

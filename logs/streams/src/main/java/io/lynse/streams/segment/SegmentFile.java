@@ -111,12 +111,11 @@ public final class SegmentFile implements AutoCloseable {
      * @throws CorruptSegmentException if the file does not match
      */
     public void verify(LongConsumer onBytesRead) throws IOException {
-        readForMaintenance(
-                () -> {
-                    readEntries();
-                    if (crc32(input, onBytesRead) != description.crc32())
-                        throw new CorruptSegmentException(input.name(), "checksum mismatch");
-                });
+        readForMaintenance(() -> {
+            readEntries();
+            if (crc32(input, onBytesRead) != description.crc32())
+                throw new CorruptSegmentException(input.name(), "checksum mismatch");
+        });
     }
 
     /** Returns the last {@link SegmentIndex#tailBytes} bytes, which include the chunk index. */

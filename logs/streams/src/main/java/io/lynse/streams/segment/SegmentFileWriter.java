@@ -183,16 +183,15 @@ public final class SegmentFileWriter implements AutoCloseable {
         var kept = new EventBatchWriter();
         var sequences = new long[chunk.size()];
         new ChunkDecoder(chunk)
-                .forEachEvent(
-                        (sequence, next) -> {
-                            if (DeletedEvents.contains(deleted, sequence)) return;
-                            if (clusters()) {
-                                sequences[kept.count()] = sequence;
-                                kept.add(next);
-                            } else {
-                                addEvent(sequence, next);
-                            }
-                        });
+                .forEachEvent((sequence, next) -> {
+                    if (DeletedEvents.contains(deleted, sequence)) return;
+                    if (clusters()) {
+                        sequences[kept.count()] = sequence;
+                        kept.add(next);
+                    } else {
+                        addEvent(sequence, next);
+                    }
+                });
         if (!clusters()) return;
         EventBatch batch = EventBatch.parse(kept.toBytes());
         decodedBytes += batch.encodedBytes();

@@ -192,10 +192,9 @@ public final class SegmentIndex {
         public ChunkReader open() {
             SegmentChunk stored = stored();
             int known = stored.escapes().toBits();
-            return stored.open(
-                    () -> {
-                        if (stored.escapes().toBits() != known) source.onEscapesFound(chunk);
-                    });
+            return stored.open(() -> {
+                if (stored.escapes().toBits() != known) source.onEscapesFound(chunk);
+            });
         }
 
         @Override

@@ -120,12 +120,11 @@ record WordIndex(boolean splitsWords, ValueBounds literals, Map<Integer, WordFil
         out.writeByte(splitsWords ? 1 : 0);
         literals.writeTo(out);
         out.writeVarint(filters.size());
-        filters.forEach(
-                (column, filter) -> {
-                    out.writeVarint(column + 1L);
-                    out.writeVarint(filter.pages);
-                    out.writeVarint(filter.hexRunMax);
-                });
+        filters.forEach((column, filter) -> {
+            out.writeVarint(column + 1L);
+            out.writeVarint(filter.pages);
+            out.writeVarint(filter.hexRunMax);
+        });
     }
 
     /**

@@ -62,11 +62,10 @@ final class IdPage {
         writeBitmap(omittedHex, out);
         writeBitmap(omittedOther, out);
         out.writeVarint(common.size());
-        common.forEach(
-                (key, bitmap) -> {
-                    out.writeInt(key);
-                    writeBitmap(bitmap, out);
-                });
+        common.forEach((key, bitmap) -> {
+            out.writeInt(key);
+            writeBitmap(bitmap, out);
+        });
         out.writeVarint(kept);
         if (kept > 0) PackedLongs.write(entries, 0, kept, out);
         return out;

@@ -48,11 +48,10 @@ class BlockTreeTest {
         var visits = new AtomicInteger();
 
         List<EventBlock> oldest =
-                tree.select(
-                        totals -> {
-                            visits.incrementAndGet();
-                            return totals.oldestArrivalMillis() < 1;
-                        });
+                tree.select(totals -> {
+                    visits.incrementAndGet();
+                    return totals.oldestArrivalMillis() < 1;
+                });
 
         assertThat(oldest).extracting(EventBlock::firstSequence).containsExactly(1L);
         assertThat(visits).hasValueLessThanOrEqualTo(visitsMax);

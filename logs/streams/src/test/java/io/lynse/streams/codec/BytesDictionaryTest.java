@@ -33,15 +33,12 @@ class BytesDictionaryTest {
                 assertThat(id).isEqualTo(ids.get(entry));
             }
             long[] hashes = dictionary.hashes();
-            ids.forEach(
-                    (entry, id) ->
-                            assertThat(hashes[id])
-                                    .isEqualTo(
-                                            Hashing.xxh3_64()
-                                                    .hashBytesToLong(
-                                                            HexFormat.of()
-                                                                    .parseHex(
-                                                                            entry.substring(1)))));
+            ids.forEach((entry, id) ->
+                    assertThat(hashes[id])
+                            .isEqualTo(
+                                    Hashing.xxh3_64()
+                                            .hashBytesToLong(
+                                                    HexFormat.of().parseHex(entry.substring(1)))));
             dictionary.clear();
         }
     }

@@ -35,12 +35,10 @@ class RequestLimitTest {
     @Test
     void aFailureLowersTheParallelismUntilTheStoreRecovers() {
         assertThat(admitted(0)).isEqualTo(16);
-        assertThatThrownBy(
-                        () ->
-                                limit.run(
-                                        () -> {
-                                            throw THROTTLED;
-                                        }))
+        assertThatThrownBy(() ->
+                        limit.run(() -> {
+                            throw THROTTLED;
+                        }))
                 .isSameAs(THROTTLED);
         assertThat(admitted(0)).isEqualTo(2);
         assertThat(admitted(0)).isEqualTo(4);

@@ -150,14 +150,13 @@ class ChunkPruningPropertyTest {
         var random = new Random(1);
         List<Numbered> batches =
                 batch(
-                        Stream.generate(
-                                        () ->
-                                                parsed(
-                                                        "{\"level\":\"info\",\"text\":\""
-                                                                + "word ".repeat(60)
-                                                                + "\",\"id\":\""
-                                                                + id(random)
-                                                                + "\"}"))
+                        Stream.generate(() ->
+                                        parsed(
+                                                "{\"level\":\"info\",\"text\":\""
+                                                        + "word ".repeat(60)
+                                                        + "\",\"id\":\""
+                                                        + id(random)
+                                                        + "\"}"))
                                 .limit(ROWS));
         String absent = id(random);
         try (var segment = write(batches)) {

@@ -81,9 +81,8 @@ class LabelSetBatchesPropertyTest {
     private static List<Object> read(EventBatch batch) {
         var results = new ArrayList<Object>();
         var texts = new TreeSet<String>();
-        batch.forEachText(
-                (bytes, from, to) ->
-                        texts.add(Arrays.toString(Arrays.copyOfRange(bytes, from, to))));
+        batch.forEachText((bytes, from, to) ->
+                texts.add(Arrays.toString(Arrays.copyOfRange(bytes, from, to))));
         results.add(texts);
         try (ChunkReader reader =
                 new BatchChunk(List.of(new BatchChunk.Numbered(1, batch))).open()) {

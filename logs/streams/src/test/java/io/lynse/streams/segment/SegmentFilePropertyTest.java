@@ -257,23 +257,18 @@ class SegmentFilePropertyTest {
     private static void assertRetainsEqualRows(
             int size, ChunkReader actual, ChunkReader expected, int row) {
         expected.fields(row)
-                .forEach(
-                        (field, value) -> {
-                            if (value instanceof Double || !isAscii(value.toString())) return;
-                            var rows = new BitSet();
-                            rows.set(0, size);
-                            actual.retainPossiblyEqual(
-                                    field, List.of("absent", value.toString()), rows);
-                            FieldColumn column = Objects.requireNonNull(expected.column(field));
-                            assertThat(
-                                            IntStream.range(0, size)
-                                                    .filter(
-                                                            other ->
-                                                                    column.code(other)
-                                                                                    == column.code(
-                                                                                            row)
-                                                                            && !rows.get(other)))
-                                    .isEmpty();
-                        });
+                .forEach((field, value) -> {
+                    if (value instanceof Double || !isAscii(value.toString())) return;
+                    var rows = new BitSet();
+                    rows.set(0, size);
+                    actual.retainPossiblyEqual(field, List.of("absent", value.toString()), rows);
+                    FieldColumn column = Objects.requireNonNull(expected.column(field));
+                    assertThat(
+                                    IntStream.range(0, size)
+                                            .filter(other ->
+                                                    column.code(other) == column.code(row)
+                                                            && !rows.get(other)))
+                            .isEmpty();
+                });
     }
 }

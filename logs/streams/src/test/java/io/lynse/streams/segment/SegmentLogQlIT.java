@@ -121,14 +121,11 @@ class SegmentLogQlIT {
                         label -> label.matches("|a2"));
         try (SegmentFile segment = store(batch)) {
             List<EventChunk> chunks = segment.chunks();
-            models.forEach(
-                    (selector, model) ->
-                            assertThat(run(entries(selector) + " | stats count", chunks))
-                                    .as(selector)
-                                    .containsExactly(
-                                            Map.of(
-                                                    "count",
-                                                    labels.stream().filter(model).count())));
+            models.forEach((selector, model) ->
+                    assertThat(run(entries(selector) + " | stats count", chunks))
+                            .as(selector)
+                            .containsExactly(
+                                    Map.of("count", labels.stream().filter(model).count())));
         }
     }
 

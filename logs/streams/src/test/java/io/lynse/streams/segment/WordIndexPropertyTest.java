@@ -180,11 +180,9 @@ class WordIndexPropertyTest {
     @Test
     void anAbsentWordReadsNoFilteredColumn() throws IOException {
         try (var segment =
-                corrupted(
-                        chunk ->
-                                LongStream.of(
-                                        chunk.templates().offset(),
-                                        chunk.fields().getLast().offset()))) {
+                corrupted(chunk ->
+                        LongStream.of(
+                                chunk.templates().offset(), chunk.fields().getLast().offset()))) {
             assertThat(
                             List.of(
                                     "unreferenced",
@@ -199,18 +197,15 @@ class WordIndexPropertyTest {
     @Test
     void aCorruptFilterFailsTheSearch() throws IOException {
         try (var segment =
-                corrupted(
-                        chunk ->
-                                chunk.words().filters().values().stream()
-                                        .flatMapToLong(
-                                                filter ->
-                                                        LongStream.range(0, filter.pages())
-                                                                .map(
-                                                                        page ->
-                                                                                filter.offset()
-                                                                                        + page
-                                                                                                * ChunkDirectory
-                                                                                                        .BLOOM_PAGE_BYTES)))) {
+                corrupted(chunk ->
+                        chunk.words().filters().values().stream()
+                                .flatMapToLong(filter ->
+                                        LongStream.range(0, filter.pages())
+                                                .map(page ->
+                                                        filter.offset()
+                                                                + page
+                                                                        * ChunkDirectory
+                                                                                .BLOOM_PAGE_BYTES)))) {
             assertThatThrownBy(() -> search(segment, "refused")).isInstanceOf(LynseException.class);
         }
     }

@@ -125,10 +125,9 @@ class IdIndexPropertyTest {
         Predicate<Row> model = ((Filter) QueryParser.parse(search).stages().getFirst()).compile();
         try (ChunkReader reader = segments.get(chunk).chunks().getFirst().open()) {
             return IntStream.range(0, 5)
-                    .anyMatch(
-                            row ->
-                                    reader.raw(row).contains(part)
-                                            || model.test(new Row().reset("s", reader, row)));
+                    .anyMatch(row ->
+                            reader.raw(row).contains(part)
+                                    || model.test(new Row().reset("s", reader, row)));
         }
     }
 

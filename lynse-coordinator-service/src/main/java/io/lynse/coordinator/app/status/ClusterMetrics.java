@@ -303,10 +303,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
             ClusterImage image, ShardGroupId group, String uri, ReplicaState state) {
         return image.durability().synchronous()
                 && image.group(group).replicas().stream()
-                        .anyMatch(
-                                replica ->
-                                        replica.member().uri().equals(uri)
-                                                && replica.state() == state);
+                        .anyMatch(replica ->
+                                replica.member().uri().equals(uri) && replica.state() == state);
     }
 
     @Override

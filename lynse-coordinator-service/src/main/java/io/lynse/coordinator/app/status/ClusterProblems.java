@@ -187,15 +187,10 @@ final class ClusterProblems {
         NodeReport primary =
                 health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
         return group.activeMembers().stream()
-                .filter(
-                        member ->
-                                health.node(member.uri())
-                                        .filter(NodeStatus::isUnhealthy)
-                                        .isPresent())
-                .filter(
-                        member ->
-                                primary == null
-                                        || primary.unreachableMembers().containsKey(member.uri()))
+                .filter(member ->
+                        health.node(member.uri()).filter(NodeStatus::isUnhealthy).isPresent())
+                .filter(member ->
+                        primary == null || primary.unreachableMembers().containsKey(member.uri()))
                 .count();
     }
 

@@ -79,18 +79,17 @@ public final class CoordinatorInfo implements ServiceInfo {
         return authority.image().groups().keySet().stream()
                 .filter(group -> health.group(group).isEmpty())
                 .findFirst()
-                .map(
-                        group ->
-                                new Readiness(
-                                        false,
-                                        envelope(
-                                                Map.of(
-                                                        "status",
-                                                        "not_ready",
-                                                        "reason",
-                                                        "shard group "
-                                                                + group
-                                                                + " has not been probed yet"))))
+                .map(group ->
+                        new Readiness(
+                                false,
+                                envelope(
+                                        Map.of(
+                                                "status",
+                                                "not_ready",
+                                                "reason",
+                                                "shard group "
+                                                        + group
+                                                        + " has not been probed yet"))))
                 .orElseGet(() -> new Readiness(true, envelope(Map.of("status", "ready"))));
     }
 

@@ -26,15 +26,14 @@ final class LeaseStatusJson {
         out.put(
                 "other_coordinators",
                 status.others().stream()
-                        .map(
-                                other ->
-                                        Map.of(
-                                                "id",
-                                                other.process().coordinator(),
-                                                "uri",
-                                                other.uri(),
-                                                "version",
-                                                versions.getOrDefault(other.uri(), "")))
+                        .map(other ->
+                                Map.of(
+                                        "id",
+                                        other.process().coordinator(),
+                                        "uri",
+                                        other.uri(),
+                                        "version",
+                                        versions.getOrDefault(other.uri(), "")))
                         .toList());
         if (status.olderDuplicate() != null) {
             out.put(

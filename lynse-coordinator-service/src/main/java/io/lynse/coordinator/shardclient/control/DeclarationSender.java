@@ -44,11 +44,9 @@ public final class DeclarationSender {
     private volatile @Nullable CachedHash cached;
 
     public DeclarationSender(NodeCalls calls) {
-        this(
-                (request, deadline) ->
-                        calls.call(
-                                CallErrors.Kind.READ,
-                                () -> calls.stub(deadline).declareIndexes(request)));
+        this((request, deadline) ->
+                calls.call(
+                        CallErrors.Kind.READ, () -> calls.stub(deadline).declareIndexes(request)));
     }
 
     DeclarationSender(BiFunction<DeclareIndexesRequest, Deadline, DeclareIndexesReply> member) {
@@ -98,19 +96,18 @@ public final class DeclarationSender {
     /** Starts an {@link #update} without blocking. If it fails, the next probe starts another. */
     public void startUpdate(ClusterImage image, ShardGroupId group, long reported) {
         if (isCurrent(image, group, reported) || !isSending.compareAndSet(false, true)) return;
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        update(image, group, reported, Deadline.after(TIMEOUT));
-                    } catch (RuntimeException failure) {
-                        log.atDebug()
-                                .addKeyValue("group", group)
-                                .setCause(failure)
-                                .log("failed to send index declarations");
-                    } finally {
-                        isSending.set(false);
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                update(image, group, reported, Deadline.after(TIMEOUT));
+            } catch (RuntimeException failure) {
+                log.atDebug()
+                        .addKeyValue("group", group)
+                        .setCause(failure)
+                        .log("failed to send index declarations");
+            } finally {
+                isSending.set(false);
+            }
+        });
     }
 
     private boolean isCurrent(ClusterImage image, ShardGroupId group, long reported) {
@@ -126,11 +123,10 @@ public final class DeclarationSender {
 
     private static DeclareIndexesRequest.Builder list(Map<Long, CollectionProperties> byId) {
         var request = DeclareIndexesRequest.newBuilder();
-        byId.forEach(
-                (id, properties) ->
-                        request.addCollectionsBuilder()
-                                .setCollectionId(id)
-                                .addAllProperties(DefinitionWire.messages(properties)));
+        byId.forEach((id, properties) ->
+                request.addCollectionsBuilder()
+                        .setCollectionId(id)
+                        .addAllProperties(DefinitionWire.messages(properties)));
         return request;
     }
 

@@ -48,12 +48,11 @@ public record GroupAssignment(
                 .setPrimary(memberRef(group.primary()))
                 .addAllReplicas(
                         group.replicas().stream()
-                                .map(
-                                        replica ->
-                                                Replica.newBuilder()
-                                                        .setMember(memberRef(replica.member()))
-                                                        .setState(replica.state().text())
-                                                        .build())
+                                .map(replica ->
+                                        Replica.newBuilder()
+                                                .setMember(memberRef(replica.member()))
+                                                .setState(replica.state().text())
+                                                .build())
                                 .toList())
                 .setCoordinatorUri(coordinatorUri)
                 .addAllOwners(owners)

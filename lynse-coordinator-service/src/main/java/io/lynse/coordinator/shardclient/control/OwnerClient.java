@@ -382,10 +382,9 @@ public final class OwnerClient {
                 report.getClusterId().isEmpty() ? null : report.getClusterId(),
                 RaftRole.parse(report.getRole()),
                 report.getOwnersList().stream()
-                        .map(
-                                owner ->
-                                        new OwnerState.Owner(
-                                                new NodeId(owner.getNodeId()), owner.getAddress()))
+                        .map(owner ->
+                                new OwnerState.Owner(
+                                        new NodeId(owner.getNodeId()), owner.getAddress()))
                         .toList(),
                 report.hasLeader() ? new NodeId(report.getLeader().getNodeId()) : null,
                 report.getApplied(),

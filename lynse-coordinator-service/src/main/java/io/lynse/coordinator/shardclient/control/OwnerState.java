@@ -75,11 +75,10 @@ public record OwnerState(
     public OwnerState withoutLeftovers(Map<String, OwnerState> states) {
         List<Owner> successors =
                 states.values().stream()
-                        .filter(
-                                other ->
-                                        group != null
-                                                && group.equals(other.group())
-                                                && other.applied() > applied)
+                        .filter(other ->
+                                group != null
+                                        && group.equals(other.group())
+                                        && other.applied() > applied)
                         .max(Comparator.comparingLong(OwnerState::applied))
                         .map(OwnerState::owners)
                         .orElse(owners);

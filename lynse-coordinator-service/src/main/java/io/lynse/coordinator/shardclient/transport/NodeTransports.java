@@ -44,11 +44,10 @@ public final class NodeTransports {
         this.grpcStub = ShardGrpc.newBlockingV2Stub(calls);
         this.httpStub = http == null ? null : ShardGrpc.newBlockingV2Stub(http);
         this.searches =
-                new SearchMultiplexer(
-                        () -> {
-                            reconnectIfFailed(grpc);
-                            return calls;
-                        });
+                new SearchMultiplexer(() -> {
+                    reconnectIfFailed(grpc);
+                    return calls;
+                });
     }
 
     public static NodeTransports toShardNode(ManagedChannel grpc, HttpChannel http) {

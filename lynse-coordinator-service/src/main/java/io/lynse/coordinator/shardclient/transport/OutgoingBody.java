@@ -37,11 +37,10 @@ final class OutgoingBody extends InputStream {
 
     void add(byte[] message) {
         Frame frame = Frame.message(message);
-        change(
-                () -> {
-                    queued.add(frame.head());
-                    queued.add(frame.bytes());
-                });
+        change(() -> {
+            queued.add(frame.head());
+            queued.add(frame.bytes());
+        });
     }
 
     boolean isReady() {

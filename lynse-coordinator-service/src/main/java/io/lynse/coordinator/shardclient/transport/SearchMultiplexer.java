@@ -132,11 +132,10 @@ final class SearchMultiplexer {
             var call =
                     new SharedSearchCall(
                             channel.get().newCall(ShardGrpc.getMultiplexSearchMethod(), options));
-            afterWindow.execute(
-                    () -> {
-                        callsByWindow.remove(window, call);
-                        call.stopAccepting();
-                    });
+            afterWindow.execute(() -> {
+                callsByWindow.remove(window, call);
+                call.stopAccepting();
+            });
             return call;
         } finally {
             Context.ROOT.detach(previous);

@@ -60,21 +60,18 @@ class ChunkedDownloadTest {
                             @Override
                             public void request(int count) {
                                 Objects.requireNonNull(options.getExecutor())
-                                        .execute(
-                                                () -> {
-                                                    if (unsent.isEmpty())
-                                                        listener.onClose(Status.OK, new Metadata());
-                                                    else
-                                                        listener.onMessage(
-                                                                method.parseResponse(
-                                                                        Chunk.newBuilder()
-                                                                                .setData(
-                                                                                        unsent
-                                                                                                .remove())
-                                                                                .build()
-                                                                                .toByteString()
-                                                                                .newInput()));
-                                                });
+                                        .execute(() -> {
+                                            if (unsent.isEmpty())
+                                                listener.onClose(Status.OK, new Metadata());
+                                            else
+                                                listener.onMessage(
+                                                        method.parseResponse(
+                                                                Chunk.newBuilder()
+                                                                        .setData(unsent.remove())
+                                                                        .build()
+                                                                        .toByteString()
+                                                                        .newInput()));
+                                        });
                             }
 
                             @Override
@@ -111,10 +108,8 @@ class ChunkedDownloadTest {
 
     @Test
     void rejectsATruncatedMessage() {
-        assertThatThrownBy(
-                        () ->
-                                ChunkedDownload.readField(
-                                        call(MESSAGE.substring(0, 100)), FIELD, _ -> {}))
+        assertThatThrownBy(() ->
+                        ChunkedDownload.readField(call(MESSAGE.substring(0, 100)), FIELD, _ -> {}))
                 .isInstanceOf(InvalidProtocolBufferException.class);
     }
 
@@ -122,14 +117,13 @@ class ChunkedDownloadTest {
     void cancelsTheCallIfTheMemoryIsRefused() {
         var refusal = new IllegalStateException();
 
-        assertThatThrownBy(
-                        () ->
-                                ChunkedDownload.readField(
-                                        call(MESSAGE),
-                                        FIELD,
-                                        _ -> {
-                                            throw refusal;
-                                        }))
+        assertThatThrownBy(() ->
+                        ChunkedDownload.readField(
+                                call(MESSAGE),
+                                FIELD,
+                                _ -> {
+                                    throw refusal;
+                                }))
                 .isSameAs(refusal);
         assertThat(cancelled).isTrue();
     }

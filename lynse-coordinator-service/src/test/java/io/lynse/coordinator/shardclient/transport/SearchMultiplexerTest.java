@@ -214,9 +214,8 @@ class SearchMultiplexerTest {
 
     private static void assertFails(RunningSearch search, Status.Code code) {
         assertThatThrownBy(search.outcome::get)
-                .satisfies(
-                        thrown ->
-                                assertThat(Status.fromThrowable(thrown).getCode()).isEqualTo(code));
+                .satisfies(thrown ->
+                        assertThat(Status.fromThrowable(thrown).getCode()).isEqualTo(code));
     }
 
     private record SentSearch(RecordingCall call, int number) {}

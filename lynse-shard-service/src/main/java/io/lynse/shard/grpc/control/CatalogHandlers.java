@@ -108,14 +108,12 @@ public record CatalogHandlers(
                     catalog.vectorFields(info.id()).stream().map(EntryWire::vectorField).toList();
             var removed = RemovedVectors.of(catalog.properties(info.id()));
             stateUnlessDropped(info)
-                    .map(
-                            state ->
-                                    state.toBuilder()
-                                            .setIndexParameters(parameters)
-                                            .addAllVectorFields(fields)
-                                            .addAllRemovedVectors(removed.keys())
-                                            .setAccess(
-                                                    ReshardWire.message(catalog.access(info.id()))))
+                    .map(state ->
+                            state.toBuilder()
+                                    .setIndexParameters(parameters)
+                                    .addAllVectorFields(fields)
+                                    .addAllRemovedVectors(removed.keys())
+                                    .setAccess(ReshardWire.message(catalog.access(info.id()))))
                     .ifPresent(out::addCollections);
         }
         return out.build();

@@ -79,14 +79,13 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
         var result = new CompletableFuture<ShardGroupImage>();
         Thread.ofVirtual()
                 .name("ask-metadata")
-                .start(
-                        () -> {
-                            try {
-                                result.complete(requestBlocking(clusterId, owners, group, command));
-                            } catch (Throwable failed) {
-                                result.completeExceptionally(failed);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        result.complete(requestBlocking(clusterId, owners, group, command));
+                    } catch (Throwable failed) {
+                        result.completeExceptionally(failed);
+                    }
+                });
         return result;
     }
 

@@ -186,11 +186,9 @@ public final class HostService extends HostGrpc.HostImplBase {
         HostedUri target =
                 Replies.decode("dial_back", () -> HostedUri.parse("grpc://" + address))
                         .filter(uri -> uri.member().isEmpty())
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                LynseError.invalid(
-                                                        "dial_back", "must be HOST:PORT")));
+                        .orElseThrow(() ->
+                                new LynseException(
+                                        LynseError.invalid("dial_back", "must be HOST:PORT")));
         // The other half of the caller's time is left for the response.
         long timeoutNanos =
                 Math.min(DIAL_TIMEOUT.toNanos(), Deadlines.current().remainingNanos() / 2);

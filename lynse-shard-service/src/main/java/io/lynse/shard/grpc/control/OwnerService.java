@@ -124,12 +124,10 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
                     }
                     // Unavailable, so that the coordinator tries its other owners.
                     otherCluster(request.getClusterId())
-                            .ifPresent(
-                                    reason -> {
-                                        throw new LynseException(
-                                                new LynseError.Unavailable(
-                                                        reason, Duration.ofSeconds(1)));
-                                    });
+                            .ifPresent(reason -> {
+                                throw new LynseException(
+                                        new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
+                            });
                     return owner.propose(
                             request.getProposerId().toByteArray(),
                             request.getProposalId(),
@@ -141,14 +139,11 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
                                 complete(call, decided);
                         case ProposalResult.NotLeader(Owner leader) -> {
                             if (request.getPassedOn()) throw electionInProgress();
-                            context.run(
-                                    () ->
-                                            MetadataOwnerGrpc.newStub(channelTo(leader))
-                                                    .propose(
-                                                            request.toBuilder()
-                                                                    .setPassedOn(true)
-                                                                    .build(),
-                                                            relayTo(call, leader)));
+                            context.run(() ->
+                                    MetadataOwnerGrpc.newStub(channelTo(leader))
+                                            .propose(
+                                                    request.toBuilder().setPassedOn(true).build(),
+                                                    relayTo(call, leader)));
                         }
                     }
                 });
@@ -203,11 +198,9 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
                     if (changed.handedOver()) {
                         forwarded.clearExpected().addAllExpected(changed.report().getOwnersList());
                     }
-                    context.run(
-                            () ->
-                                    MetadataOwnerGrpc.newStub(channelTo(leader))
-                                            .changeOwners(
-                                                    forwarded.build(), relayTo(call, leader)));
+                    context.run(() ->
+                            MetadataOwnerGrpc.newStub(channelTo(leader))
+                                    .changeOwners(forwarded.build(), relayTo(call, leader)));
                 });
     }
 
@@ -222,16 +215,15 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
         call.setOnReadyHandler(ready::release);
         Thread.ofVirtual()
                 .name("metadata-watch")
-                .start(
-                        () -> {
-                            try {
-                                streamEvents(request, call, ready);
-                            } catch (InterruptedException interrupted) {
-                                Thread.currentThread().interrupt();
-                            } catch (RuntimeException failure) {
-                                if (!call.isCancelled()) call.onError(Replies.status(failure));
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        streamEvents(request, call, ready);
+                    } catch (InterruptedException interrupted) {
+                        Thread.currentThread().interrupt();
+                    } catch (RuntimeException failure) {
+                        if (!call.isCancelled()) call.onError(Replies.status(failure));
+                    }
+                });
     }
 
     private void streamEvents(
@@ -246,10 +238,9 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
             }
             owner.requireLeader();
             otherCluster(request.getClusterId())
-                    .ifPresent(
-                            reason -> {
-                                throw new LynseException(new LynseError.Conflict(reason));
-                            });
+                    .ifPresent(reason -> {
+                        throw new LynseException(new LynseError.Conflict(reason));
+                    });
             if (!call.isReady()) {
                 // Do not buffer events for a slow watcher. It receives the accumulated changes
                 // later.
@@ -271,11 +262,8 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
         if (!owner.logReaches(known.getPosition())) return null;
         return owner.history()
                 .awaitChangesSince(known, HEARTBEAT.toNanos())
-                .map(
-                        changes ->
-                                eventAt(changes)
-                                        .setResumed(ChangeWire.changes(changes.records()))
-                                        .build())
+                .map(changes ->
+                        eventAt(changes).setResumed(ChangeWire.changes(changes.records())).build())
                 .orElse(null);
     }
 
@@ -352,11 +340,10 @@ public final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase
         try {
             work.get()
                     .thenAccept(onSuccess)
-                    .exceptionally(
-                            failure -> {
-                                call.onError(Replies.status(unwrap(failure)));
-                                return null;
-                            });
+                    .exceptionally(failure -> {
+                        call.onError(Replies.status(unwrap(failure)));
+                        return null;
+                    });
         } catch (RuntimeException failure) {
             call.onError(Replies.status(failure));
         }

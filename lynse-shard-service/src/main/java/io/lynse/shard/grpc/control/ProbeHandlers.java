@@ -119,24 +119,20 @@ public final class ProbeHandlers {
         GroupView view = acceptProbe(request);
         return coldIndexes
                 .collectionIds()
-                .thenCompose(
-                        cold -> {
-                            var status = new CompletableFuture<MemberDriver.ProbeResult>();
-                            // Chained first, so that the thread that the host's members share never
-                            // builds a reply.
-                            var reply =
-                                    status.thenApply(
-                                            result -> finishProbe(request, result, cold).build());
-                            if (!member.tryStartProbe(view, request.getUri(), status)) {
-                                var _ =
-                                        status.completeAsync(
-                                                () ->
-                                                        member.probe(
-                                                                view, request.getUri(), deadline),
-                                                executor);
-                            }
-                            return reply;
-                        });
+                .thenCompose(cold -> {
+                    var status = new CompletableFuture<MemberDriver.ProbeResult>();
+                    // Chained first, so that the thread that the host's members share never
+                    // builds a reply.
+                    var reply =
+                            status.thenApply(result -> finishProbe(request, result, cold).build());
+                    if (!member.tryStartProbe(view, request.getUri(), status)) {
+                        var _ =
+                                status.completeAsync(
+                                        () -> member.probe(view, request.getUri(), deadline),
+                                        executor);
+                    }
+                    return reply;
+                });
     }
 
     /**

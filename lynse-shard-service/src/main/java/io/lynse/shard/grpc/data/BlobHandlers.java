@@ -24,14 +24,12 @@ public record BlobHandlers(Engine engine, ReadCalls calls) {
                 Replies.decode(
                         "offset", () -> new BlobRange(request.getOffset(), request.getLength()));
         return engine.readBlob(collection, request.getKey(), range, memory)
-                .map(
-                        content ->
-                                new BulkMessage(
-                                        ReadBlobReply.newBuilder().setFound(true).build(),
-                                        List.of(
-                                                new BulkMessage.Part(
-                                                        ReadBlobReply.CONTENT_FIELD_NUMBER,
-                                                        content))))
+                .map(content ->
+                        new BulkMessage(
+                                ReadBlobReply.newBuilder().setFound(true).build(),
+                                List.of(
+                                        new BulkMessage.Part(
+                                                ReadBlobReply.CONTENT_FIELD_NUMBER, content))))
                 .orElseGet(() -> new BulkMessage(ReadBlobReply.getDefaultInstance()));
     }
 

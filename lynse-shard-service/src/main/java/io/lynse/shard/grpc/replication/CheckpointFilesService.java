@@ -180,26 +180,23 @@ public final class CheckpointFilesService extends CheckpointFilesGrpc.Checkpoint
     private void send(FlowControlledReply<?> out, ResponseWriter writer) {
         executor.execute(
                 Context.current()
-                        .wrap(
-                                () -> {
-                                    try {
-                                        writer.run();
-                                        out.complete();
-                                    } catch (InterruptedException
-                                            | InterruptedIOException stopping) {
-                                        // Otherwise the caller would wait until its deadline.
-                                        out.fail(
-                                                new LynseException(
-                                                        new LynseError.Unavailable(
-                                                                "the node is stopping",
-                                                                RETRY_AFTER),
-                                                        stopping));
-                                        Thread.currentThread().interrupt();
-                                    } catch (IOException disconnected) {
-                                        // The call was cancelled or its deadline passed.
-                                    } catch (RuntimeException failure) {
-                                        out.fail(failure);
-                                    }
-                                }));
+                        .wrap(() -> {
+                            try {
+                                writer.run();
+                                out.complete();
+                            } catch (InterruptedException | InterruptedIOException stopping) {
+                                // Otherwise the caller would wait until its deadline.
+                                out.fail(
+                                        new LynseException(
+                                                new LynseError.Unavailable(
+                                                        "the node is stopping", RETRY_AFTER),
+                                                stopping));
+                                Thread.currentThread().interrupt();
+                            } catch (IOException disconnected) {
+                                // The call was cancelled or its deadline passed.
+                            } catch (RuntimeException failure) {
+                                out.fail(failure);
+                            }
+                        }));
     }
 }

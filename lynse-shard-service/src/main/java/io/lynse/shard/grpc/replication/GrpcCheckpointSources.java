@@ -137,11 +137,9 @@ public final class GrpcCheckpointSources implements RemoteCheckpointSources, Aut
             var context = Context.current().withCancellation();
             Context before = context.attach();
             try {
-                translateErrors(
-                        () ->
-                                receiveChunks(
-                                        stubWithDeadline(FETCH_DEADLINE).fetch(request.build()),
-                                        consumer));
+                translateErrors(() ->
+                        receiveChunks(
+                                stubWithDeadline(FETCH_DEADLINE).fetch(request.build()), consumer));
             } finally {
                 context.detach(before);
                 context.cancel(null); // ends the stream if the consumer stopped early
@@ -175,21 +173,16 @@ public final class GrpcCheckpointSources implements RemoteCheckpointSources, Aut
 
         @Override
         public void renewLease(String id) {
-            translateErrors(
-                    () ->
-                            stubWithDeadline(SHORT_DEADLINE)
-                                    .keep(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
+            translateErrors(() ->
+                    stubWithDeadline(SHORT_DEADLINE)
+                            .keep(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
         }
 
         @Override
         public void releaseLease(String id) {
-            translateErrors(
-                    () ->
-                            stubWithDeadline(SHORT_DEADLINE)
-                                    .release(
-                                            HeldCheckpoint.newBuilder()
-                                                    .setCheckpointId(id)
-                                                    .build()));
+            translateErrors(() ->
+                    stubWithDeadline(SHORT_DEADLINE)
+                            .release(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
         }
 
         private CheckpointFilesBlockingStub stubWithDeadline(Duration deadline) {

@@ -42,28 +42,26 @@ public final class ChunkedReply {
     public void send(Executor executor, RequestMemory memory, Supplier<BulkMessage> response) {
         executor.execute(
                 Context.current()
-                        .wrap(
-                                () -> {
-                                    try (memory) {
-                                        BulkMessage message = response.get();
-                                        message.writeTo(
-                                                new ChunkStream(
-                                                        message.size(), chunkBytesMax, this::emit));
-                                        call.complete();
-                                    } catch (IOException disconnected) {
-                                        // The caller disconnected or its deadline passed, so there
-                                        // is no one to notify.
-                                    } catch (RuntimeException failure) {
-                                        call.fail(failure);
-                                    } catch (Error fatal) { // for example out of direct memory;
-                                        // otherwise the caller would wait
-                                        // until its deadline
-                                        call.fail(
-                                                new IllegalStateException(
-                                                        "failed to build the response", fatal));
-                                        throw fatal;
-                                    }
-                                }));
+                        .wrap(() -> {
+                            try (memory) {
+                                BulkMessage message = response.get();
+                                message.writeTo(
+                                        new ChunkStream(message.size(), chunkBytesMax, this::emit));
+                                call.complete();
+                            } catch (IOException disconnected) {
+                                // The caller disconnected or its deadline passed, so there
+                                // is no one to notify.
+                            } catch (RuntimeException failure) {
+                                call.fail(failure);
+                            } catch (Error fatal) { // for example out of direct memory;
+                                // otherwise the caller would wait
+                                // until its deadline
+                                call.fail(
+                                        new IllegalStateException(
+                                                "failed to build the response", fatal));
+                                throw fatal;
+                            }
+                        }));
     }
 
     public void fail(RuntimeException failure) {

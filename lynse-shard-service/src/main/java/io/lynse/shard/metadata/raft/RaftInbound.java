@@ -73,16 +73,14 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
     private CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer raft, AppendEntriesRequestProto request) throws IOException {
         return raft.appendEntriesAsync(request)
-                .thenApply(
-                        reply -> {
-                            try {
-                                voteFile.syncTerm(
-                                        raft, request.getServerRequest(), reply.getTerm());
-                                return reply;
-                            } catch (IOException failed) {
-                                throw new CompletionException(failed);
-                            }
-                        });
+                .thenApply(reply -> {
+                    try {
+                        voteFile.syncTerm(raft, request.getServerRequest(), reply.getTerm());
+                        return reply;
+                    } catch (IOException failed) {
+                        throw new CompletionException(failed);
+                    }
+                });
     }
 
     @Override
@@ -140,15 +138,14 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
             Q request = SharedPortRpc.unwrap(parser, in);
             requireAddressedToSelf(running, header.apply(request));
             handler.apply(running, request)
-                    .whenComplete(
-                            (reply, failure) -> {
-                                if (failure != null) {
-                                    out.onError(unavailable(failure));
-                                } else {
-                                    out.onNext(SharedPortRpc.wrap(reply));
-                                    out.onCompleted();
-                                }
-                            });
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null) {
+                            out.onError(unavailable(failure));
+                        } else {
+                            out.onNext(SharedPortRpc.wrap(reply));
+                            out.onCompleted();
+                        }
+                    });
         } catch (IOException | RuntimeException failed) {
             out.onError(unavailable(failed));
         }

@@ -73,20 +73,18 @@ class MetadataOwnerIT {
     void nodeThatIsNotAnOwnerRejectsReads() throws Exception {
         var node = cluster.add("a");
         assertThat(node.report())
-                .satisfies(
-                        report -> {
-                            assertThat(report.getNodeId()).isEqualTo("a");
-                            assertThat(report.getGroupId()).isEmpty();
-                            assertThat(report.getOwnersList()).isEmpty();
-                        });
+                .satisfies(report -> {
+                    assertThat(report.getNodeId()).isEqualTo("a");
+                    assertThat(report.getGroupId()).isEmpty();
+                    assertThat(report.getOwnersList()).isEmpty();
+                });
         assertThatThrownBy(node::readOnce)
-                .satisfies(
-                        failure ->
-                                assertThat(error(failure))
-                                        .isInstanceOf(LynseError.Unavailable.class)
-                                        .extracting(LynseError::message)
-                                        .asString()
-                                        .contains("does not store the cluster metadata"));
+                .satisfies(failure ->
+                        assertThat(error(failure))
+                                .isInstanceOf(LynseError.Unavailable.class)
+                                .extracting(LynseError::message)
+                                .asString()
+                                .contains("does not store the cluster metadata"));
     }
 
     @Test
@@ -230,10 +228,9 @@ class MetadataOwnerIT {
     private static List<Path> raftSnapshots(OwnerCluster.Node node) throws IOException {
         try (var groups = Files.list(node.disk)) {
             try (var files = Files.list(groups.findFirst().orElseThrow().resolve("sm"))) {
-                return files.filter(
-                                file ->
-                                        !file.toString().endsWith(".aside")
-                                                && !file.toString().endsWith(".tmp"))
+                return files.filter(file ->
+                                !file.toString().endsWith(".aside")
+                                        && !file.toString().endsWith(".tmp"))
                         .toList();
             }
         }
@@ -245,19 +242,15 @@ class MetadataOwnerIT {
         nodes.getFirst().propose(new Command.CreateDatabase("db"));
         var survivor = nodes.getFirst();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                survivor.readLocal() != null
-                                        && survivor.readLocal().databases().contains("db"));
+                .until(() ->
+                        survivor.readLocal() != null
+                                && survivor.readLocal().databases().contains("db"));
         nodes.get(1).stop();
         nodes.get(2).stop();
         assertThatThrownBy(() -> survivor.proposeOnce(new Command.CreateDatabase("alone")))
-                .satisfies(
-                        failure ->
-                                assertThat(Status.fromThrowable(failure).getCode())
-                                        .isIn(
-                                                Status.Code.UNAVAILABLE,
-                                                Status.Code.DEADLINE_EXCEEDED));
+                .satisfies(failure ->
+                        assertThat(Status.fromThrowable(failure).getCode())
+                                .isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED));
         assertThatThrownBy(survivor::readOnce).isInstanceOf(StatusRuntimeException.class);
         assertThat(Objects.requireNonNull(survivor.readLocal()).databases())
                 .contains("db")
@@ -271,18 +264,14 @@ class MetadataOwnerIT {
         var a = cluster.form("a").getFirst();
         var request = JoinOwnersRequest.newBuilder().setGroupId(new UUID(1, 2).toString()).build();
         assertThatThrownBy(() -> a.stub().join(request))
-                .satisfies(
-                        failure ->
-                                assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class));
+                .satisfies(failure ->
+                        assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class));
         assertThatThrownBy(() -> a.stub().join(request.toBuilder().setGroupId("../x").build()))
-                .satisfies(
-                        failure ->
-                                assertThat(error(failure))
-                                        .isInstanceOfSatisfying(
-                                                LynseError.InvalidArgument.class,
-                                                wrong ->
-                                                        assertThat(wrong.field())
-                                                                .isEqualTo("group_id")));
+                .satisfies(failure ->
+                        assertThat(error(failure))
+                                .isInstanceOfSatisfying(
+                                        LynseError.InvalidArgument.class,
+                                        wrong -> assertThat(wrong.field()).isEqualTo("group_id")));
     }
 
     @Test
@@ -367,34 +356,23 @@ class MetadataOwnerIT {
         var node = cluster.add("a");
         var joins =
                 IntStream.range(0, 8)
-                        .mapToObj(
-                                i ->
-                                        Thread.ofVirtual()
-                                                .unstarted(
-                                                        () -> {
-                                                            try {
-                                                                node.stub()
-                                                                        .join(
-                                                                                JoinOwnersRequest
-                                                                                        .newBuilder()
-                                                                                        .setGroupId(
-                                                                                                new UUID(
-                                                                                                                1,
-                                                                                                                i)
-                                                                                                        .toString())
-                                                                                        .addOwners(
-                                                                                                node
-                                                                                                        .asOwner())
-                                                                                        .build());
-                                                            } catch (
-                                                                    StatusRuntimeException
-                                                                            another) {
-                                                                assertThat(error(another))
-                                                                        .isInstanceOf(
-                                                                                LynseError.Conflict
-                                                                                        .class);
-                                                            }
-                                                        }))
+                        .mapToObj(i ->
+                                Thread.ofVirtual()
+                                        .unstarted(() -> {
+                                            try {
+                                                node.stub()
+                                                        .join(
+                                                                JoinOwnersRequest.newBuilder()
+                                                                        .setGroupId(
+                                                                                new UUID(1, i)
+                                                                                        .toString())
+                                                                        .addOwners(node.asOwner())
+                                                                        .build());
+                                            } catch (StatusRuntimeException another) {
+                                                assertThat(error(another))
+                                                        .isInstanceOf(LynseError.Conflict.class);
+                                            }
+                                        }))
                         .toList();
         joins.forEach(Thread::start);
         for (Thread join : joins) join.join();
@@ -408,13 +386,12 @@ class MetadataOwnerIT {
         var node = cluster.form("a").getFirst();
         var events = node.stub().watch(WatchRequest.newBuilder().setClusterId("cluster-2").build());
         assertThatThrownBy(events::hasNext)
-                .satisfies(
-                        failure ->
-                                assertThat(error(failure))
-                                        .isInstanceOf(LynseError.Conflict.class)
-                                        .extracting(LynseError::message)
-                                        .asString()
-                                        .contains("cluster-1", "cluster-2"));
+                .satisfies(failure ->
+                        assertThat(error(failure))
+                                .isInstanceOf(LynseError.Conflict.class)
+                                .extracting(LynseError::message)
+                                .asString()
+                                .contains("cluster-1", "cluster-2"));
     }
 
     /**
@@ -442,24 +419,21 @@ class MetadataOwnerIT {
         }
 
         private void watch(long position) {
-            context.run(
-                    () ->
-                            node.asyncStub()
-                                    .watch(
-                                            WatchRequest.newBuilder()
-                                                    .setClusterId("cluster-1")
-                                                    .setAfter(position)
-                                                    .build(),
-                                            this));
+            context.run(() ->
+                    node.asyncStub()
+                            .watch(
+                                    WatchRequest.newBuilder()
+                                            .setClusterId("cluster-1")
+                                            .setAfter(position)
+                                            .build(),
+                                    this));
         }
 
         List<String> created() {
             return events.stream()
                     .flatMap(event -> event.getChanges().getChangesList().stream())
-                    .filter(
-                            change ->
-                                    change.getKindCase()
-                                            == MetadataChange.KindCase.DATABASE_CREATED)
+                    .filter(change ->
+                            change.getKindCase() == MetadataChange.KindCase.DATABASE_CREATED)
                     .map(MetadataChange::getDatabaseCreated)
                     .toList();
         }
@@ -474,12 +448,8 @@ class MetadataOwnerIT {
             ended = failure;
             if (resumes && !context.isCancelled()) {
                 CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
-                        .execute(
-                                () ->
-                                        watch(
-                                                events.isEmpty()
-                                                        ? after
-                                                        : events.getLast().getPosition()));
+                        .execute(() ->
+                                watch(events.isEmpty() ? after : events.getLast().getPosition()));
             }
         }
 

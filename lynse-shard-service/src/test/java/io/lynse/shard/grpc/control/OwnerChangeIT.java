@@ -66,11 +66,9 @@ class OwnerChangeIT {
                 .hasSize(3);
         rest.getFirst().stop();
         assertThat(
-                        eventually(
-                                        () ->
-                                                replacement.propose(
-                                                        new Command.CreateDatabase(
-                                                                "with the newcomer")))
+                        eventually(() ->
+                                        replacement.propose(
+                                                new Command.CreateDatabase("with the newcomer")))
                                 .hasAccepted())
                 .isTrue();
         assertThat(replacement.read().databases()).hasSize(201);
@@ -148,12 +146,10 @@ class OwnerChangeIT {
                                 .getOwnersList())
                 .hasSize(3);
         eventually(() -> leader.propose(new Command.CreateDatabase("with it")));
-        eventually(
-                () ->
-                        offline.readLocal() != null
-                                        && offline.readLocal().databases().contains("with it")
-                                ? true
-                                : null);
+        eventually(() ->
+                offline.readLocal() != null && offline.readLocal().databases().contains("with it")
+                        ? true
+                        : null);
     }
 
     /**
@@ -234,15 +230,10 @@ class OwnerChangeIT {
         var b = cluster.add("b");
         b.join(List.of());
         assertThatThrownBy(() -> a.changeFrom(List.of(b), a, b))
-                .satisfies(
-                        failure ->
-                                assertThat(GrpcErrors.fromGrpc(failure))
-                                        .hasValueSatisfying(
-                                                error ->
-                                                        assertThat(error)
-                                                                .isInstanceOf(
-                                                                        LynseError.Conflict
-                                                                                .class)));
+                .satisfies(failure ->
+                        assertThat(GrpcErrors.fromGrpc(failure))
+                                .hasValueSatisfying(error ->
+                                        assertThat(error).isInstanceOf(LynseError.Conflict.class)));
         assertThat(a.changeFrom(List.of(a), a, b).getOwnersList()).hasSize(2);
     }
 
@@ -258,15 +249,11 @@ class OwnerChangeIT {
         // Also through an owner that is not the leader.
         for (var target : List.of(leader, other)) {
             assertThatThrownBy(() -> target.changeUnder(first, nodes, leader, other))
-                    .satisfies(
-                            failure ->
-                                    assertThat(GrpcErrors.fromGrpc(failure))
-                                            .hasValueSatisfying(
-                                                    error ->
-                                                            assertThat(error)
-                                                                    .isInstanceOf(
-                                                                            LynseError.Conflict
-                                                                                    .class)));
+                    .satisfies(failure ->
+                            assertThat(GrpcErrors.fromGrpc(failure))
+                                    .hasValueSatisfying(error ->
+                                            assertThat(error)
+                                                    .isInstanceOf(LynseError.Conflict.class)));
         }
         assertThat(leader.report().getOwnersList()).hasSize(3);
         assertThat(other.changeUnder(first.next(), nodes, leader, other).getOwnersList())

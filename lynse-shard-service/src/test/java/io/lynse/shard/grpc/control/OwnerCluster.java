@@ -285,24 +285,22 @@ final class OwnerCluster implements AutoCloseable {
         for (String id : ids) nodes.add(add(id));
         List<Owner> owners = nodes.stream().map(Node::asOwner).toList();
         for (Node node : nodes) node.join(owners);
-        eventually(
-                () ->
-                        nodes.getFirst()
-                                .propose(
-                                        proposals.incrementAndGet(),
-                                        OwnerEntry.newBuilder()
-                                                .setForm(ImageWire.image(INITIAL_IMAGE))
-                                                .build()));
+        eventually(() ->
+                nodes.getFirst()
+                        .propose(
+                                proposals.incrementAndGet(),
+                                OwnerEntry.newBuilder()
+                                        .setForm(ImageWire.image(INITIAL_IMAGE))
+                                        .build()));
         return nodes;
     }
 
     static Node leader(List<Node> nodes) {
-        return eventually(
-                () ->
-                        nodes.stream()
-                                .filter(node -> node.report().getRole().equals("leader"))
-                                .findFirst()
-                                .orElse(null));
+        return eventually(() ->
+                nodes.stream()
+                        .filter(node -> node.report().getRole().equals("leader"))
+                        .findFirst()
+                        .orElse(null));
     }
 
     /** Retries while the owners elect a leader. */
@@ -322,9 +320,8 @@ final class OwnerCluster implements AutoCloseable {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptionsMatching(
-                        failure ->
-                                TRANSIENT_CODES.contains(Status.fromThrowable(failure).getCode()))
+                .ignoreExceptionsMatching(failure ->
+                        TRANSIENT_CODES.contains(Status.fromThrowable(failure).getCode()))
                 .until(work, Objects::nonNull);
     }
 
@@ -340,10 +337,9 @@ final class OwnerCluster implements AutoCloseable {
         // Stop the nodes in parallel, because each takes up to a second.
         CompletableFuture.allOf(
                         allNodes.stream()
-                                .map(
-                                        node ->
-                                                CompletableFuture.runAsync(
-                                                        node::stop, Thread::startVirtualThread))
+                                .map(node ->
+                                        CompletableFuture.runAsync(
+                                                node::stop, Thread::startVirtualThread))
                                 .toArray(CompletableFuture[]::new))
                 .join();
         for (Node node : allNodes) {

@@ -37,11 +37,10 @@ class OwnerCommitsIT {
                                 boolean allApplied =
                                         nodes.stream()
                                                 .map(OwnerCluster.Node::readLocal)
-                                                .allMatch(
-                                                        image ->
-                                                                image != null
-                                                                        && image.databases().size()
-                                                                                == committed.get());
+                                                .allMatch(image ->
+                                                        image != null
+                                                                && image.databases().size()
+                                                                        == committed.get());
                                 if (allApplied) {
                                     nodes.getFirst()
                                             .propose(

@@ -25,18 +25,17 @@ class OwnerDepartureIT {
             var restarts = new ArrayList<Future<?>>();
             for (OwnerCluster.Node node : nodes) {
                 restarts.add(
-                        threads.submit(
-                                () -> {
-                                    node.awaitTurnToLeave();
-                                    assertThat(down.incrementAndGet())
-                                            .as("owners that are down")
-                                            .isEqualTo(1);
-                                    node.stop();
-                                    down.decrementAndGet(); // the next owner waits until this
-                                    // one has restarted
-                                    node.start();
-                                    return null;
-                                }));
+                        threads.submit(() -> {
+                            node.awaitTurnToLeave();
+                            assertThat(down.incrementAndGet())
+                                    .as("owners that are down")
+                                    .isEqualTo(1);
+                            node.stop();
+                            down.decrementAndGet(); // the next owner waits until this
+                            // one has restarted
+                            node.start();
+                            return null;
+                        }));
             }
             for (Future<?> restart : restarts) restart.get();
         }

@@ -48,12 +48,9 @@ class OwnerElectionIT {
         }
         leader.stop();
         assertThat(
-                        eventually(
-                                        () ->
-                                                rest.getFirst()
-                                                        .propose(
-                                                                new Command.CreateDatabase(
-                                                                        "after it")))
+                        eventually(() ->
+                                        rest.getFirst()
+                                                .propose(new Command.CreateDatabase("after it")))
                                 .hasAccepted())
                 .isTrue();
     }
@@ -65,13 +62,12 @@ class OwnerElectionIT {
     void stoppingLeaderTransfersLeadership() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
-        eventually(
-                () -> { // retries after a JVM pause
-                    leader.transferLeadership();
-                    return leader(nodes) != leader && leader.report().getRole().equals("follower")
-                            ? true
-                            : null;
-                });
+        eventually(() -> { // retries after a JVM pause
+            leader.transferLeadership();
+            return leader(nodes) != leader && leader.report().getRole().equals("follower")
+                    ? true
+                    : null;
+        });
     }
 
     @Test

@@ -326,15 +326,12 @@ class RaftLogRecoveryIT {
 
     private static void awaitDatabases(OwnerCluster.Node node, String... databases) {
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () ->
-                                assertThat(node.readLocal())
-                                        .isNotNull()
-                                        .satisfies(
-                                                image ->
-                                                        assertThat(image.databases())
-                                                                .containsExactlyInAnyOrder(
-                                                                        databases)));
+                .untilAsserted(() ->
+                        assertThat(node.readLocal())
+                                .isNotNull()
+                                .satisfies(image ->
+                                        assertThat(image.databases())
+                                                .containsExactlyInAnyOrder(databases)));
     }
 
     /** Deletes the Raft snapshot that a clean stop writes and a crash does not. */

@@ -173,15 +173,11 @@ class CheckpointFilesServiceIT {
                                 .withDeadlineAfter(20, TimeUnit.SECONDS)
                                 .fetch(request);
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    Thread thread = sender.join();
-                                    await().until(
-                                                    () ->
-                                                            thread.getState()
-                                                                    == Thread.State.TIMED_WAITING);
-                                    thread.interrupt();
-                                });
+                        .start(() -> {
+                            Thread thread = sender.join();
+                            await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+                            thread.interrupt();
+                        });
                 assertThatThrownBy(pieces::hasNext)
                         .extracting(failure -> Status.fromThrowable(failure).getCode())
                         .isEqualTo(Status.Code.UNAVAILABLE);
@@ -236,65 +232,55 @@ class CheckpointFilesServiceIT {
         long catalog = lease.manifest().files().getFirst().bytes();
         RemoteCheckpointSource.ChunkConsumer none = (_, _, _) -> {};
         assertThat(
-                        errorOf(
-                                () ->
-                                        source(4)
-                                                .fetch(
-                                                        "another",
-                                                        List.of(new MissingRange(0, 0, 1)),
-                                                        none)))
+                        errorOf(() ->
+                                source(4)
+                                        .fetch(
+                                                "another",
+                                                List.of(new MissingRange(0, 0, 1)),
+                                                none)))
                 .isInstanceOf(LynseError.NotFound.class);
         assertThat(
-                        errorOf(
-                                () ->
-                                        source(4)
-                                                .fetch(
-                                                        lease.id(),
-                                                        List.of(new MissingRange(1_000_000, 0, 1)),
-                                                        none)))
+                        errorOf(() ->
+                                source(4)
+                                        .fetch(
+                                                lease.id(),
+                                                List.of(new MissingRange(1_000_000, 0, 1)),
+                                                none)))
                 .isInstanceOfSatisfying(
                         LynseError.InvalidArgument.class,
                         error -> assertThat(error.field()).isEqualTo("file"));
         assertThat(
-                        errorOf(
-                                () ->
-                                        source(4)
-                                                .fetch(
-                                                        lease.id(),
-                                                        List.of(
-                                                                new MissingRange(
-                                                                        0, catalog + 1, 1)),
-                                                        none)))
+                        errorOf(() ->
+                                source(4)
+                                        .fetch(
+                                                lease.id(),
+                                                List.of(new MissingRange(0, catalog + 1, 1)),
+                                                none)))
                 .isInstanceOfSatisfying(
                         LynseError.InvalidArgument.class,
                         error -> assertThat(error.field()).isEqualTo("offset"));
         assertThat(
-                        errorOf(
-                                () ->
-                                        source(4)
-                                                .fetch(
-                                                        lease.id(),
-                                                        List.of(
-                                                                new MissingRange(
-                                                                        0, 0, catalog + 1)),
-                                                        none)))
+                        errorOf(() ->
+                                source(4)
+                                        .fetch(
+                                                lease.id(),
+                                                List.of(new MissingRange(0, 0, catalog + 1)),
+                                                none)))
                 .isInstanceOfSatisfying(
                         LynseError.InvalidArgument.class,
                         error -> assertThat(error.field()).isEqualTo("bytes"));
         assertThat(
-                        errorOf(
-                                () ->
-                                        source(4)
-                                                .fetch(
-                                                        lease.id(),
-                                                        List.of(
-                                                                new MissingRange(
-                                                                        0,
-                                                                        0,
-                                                                        CheckpointFetch
-                                                                                        .BYTES_PER_CALL_MAX
-                                                                                + 1)),
-                                                        none)))
+                        errorOf(() ->
+                                source(4)
+                                        .fetch(
+                                                lease.id(),
+                                                List.of(
+                                                        new MissingRange(
+                                                                0,
+                                                                0,
+                                                                CheckpointFetch.BYTES_PER_CALL_MAX
+                                                                        + 1)),
+                                                none)))
                 .isInstanceOfSatisfying(
                         LynseError.InvalidArgument.class,
                         error -> assertThat(error.field()).isEqualTo("wanted"));
@@ -313,13 +299,9 @@ class CheckpointFilesServiceIT {
                         receiver.nodeId(), NodeChannels.factory(null, Tls.NONE))) {
             var fence = new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(4));
             assertThat(
-                            errorOf(
-                                    () ->
-                                            keyless.of(
-                                                            "grpc://127.0.0.1:"
-                                                                    + shard.server.port(),
-                                                            fence)
-                                                    .acquireLease(false)))
+                            errorOf(() ->
+                                    keyless.of("grpc://127.0.0.1:" + shard.server.port(), fence)
+                                            .acquireLease(false)))
                     .isInstanceOf(LynseError.Unauthorized.class);
         }
     }

@@ -126,16 +126,15 @@ class ChunkedReplyTest {
     @Test
     void reportsFatalErrorToCaller() {
         var caller = new Caller();
-        assertThatThrownBy(
-                        () ->
-                                new ChunkedReply(caller)
-                                        .send(
-                                                Runnable::run,
-                                                RequestMemory.unbounded(),
-                                                () -> {
-                                                    throw new OutOfMemoryError(
-                                                            "Cannot reserve direct buffer memory");
-                                                }))
+        assertThatThrownBy(() ->
+                        new ChunkedReply(caller)
+                                .send(
+                                        Runnable::run,
+                                        RequestMemory.unbounded(),
+                                        () -> {
+                                            throw new OutOfMemoryError(
+                                                    "Cannot reserve direct buffer memory");
+                                        }))
                 .isInstanceOf(OutOfMemoryError.class);
         assertThat(caller.failure).isNotNull();
     }

@@ -54,11 +54,10 @@ class NodeChannelsIT {
             await().atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(
-                            () -> {
-                                System.gc();
-                                return first.get() == null;
-                            });
+                    .until(() -> {
+                        System.gc();
+                        return first.get() == null;
+                    });
             assertThat(replies.events).as("responses and errors").hasValue(0);
         } finally {
             channel.shutdownNow();

@@ -95,10 +95,9 @@ final class CollectionScopeChecks {
                 requests.add(ScopeRequest.defaultFor(route.methods().getFirst(), route));
         }
         requests.addAll(removals);
-        requests.removeIf(
-                request ->
-                        !request.toString().contains("~")
-                                || request.path().matches(".*(database|show_collections).*"));
+        requests.removeIf(request ->
+                !request.toString().contains("~")
+                        || request.path().matches(".*(database|show_collections).*"));
         assertThat(requests).hasSizeGreaterThan(40);
         for (ScopeRequest request : requests) {
             assertThat(fill(request, OWN, "a").send(tenant, "").orFail(request.toString()).text())

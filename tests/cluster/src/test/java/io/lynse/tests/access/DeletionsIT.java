@@ -161,15 +161,14 @@ class DeletionsIT {
                 "/required_collection",
                 Map.of("database_name", "deletions", "collection_name", "c"));
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                send(
-                                                        api,
-                                                        "POST /upsert",
-                                                        "{~, 'ids': [1, 2], 'vectors': [[1], [2]],"
-                                                            + " 'fields': [{'n': 1}, {'n': 2}]}")
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        send(
+                                                api,
+                                                "POST /upsert",
+                                                "{~, 'ids': [1, 2], 'vectors': [[1], [2]],"
+                                                        + " 'fields': [{'n': 1}, {'n': 2}]}")
+                                        .status()
+                                == 200);
         read(
                 api,
                 "POST /required_collection",
@@ -251,15 +250,14 @@ class DeletionsIT {
         RequiredAccess required = RequiredAccess.read();
         var changing = new TreeSet<String>();
         required.byRoute()
-                .forEach(
-                        (route, access) -> {
-                            boolean mayDelete =
-                                    route.matches("(POST|PUT|PATCH) .*")
-                                            && Set.of("any", "write", "admin").contains(access)
-                                            && !required.shipperRoutes().contains(route)
-                                            && !HARMLESS.contains(route.split(" ", 2)[1]);
-                            if (mayDelete || route.startsWith("DELETE ")) changing.add(route);
-                        });
+                .forEach((route, access) -> {
+                    boolean mayDelete =
+                            route.matches("(POST|PUT|PATCH) .*")
+                                    && Set.of("any", "write", "admin").contains(access)
+                                    && !required.shipperRoutes().contains(route)
+                                    && !HARMLESS.contains(route.split(" ", 2)[1]);
+                    if (mayDelete || route.startsWith("DELETE ")) changing.add(route);
+                });
         for (Operation operation : operations.operations()) {
             String name = operation.name().replace("qdrant.", "");
             if (Set.of(Access.WRITE, Access.ADMIN).contains(operation.access())

@@ -47,13 +47,9 @@ class KeyScopesE2E {
                 Files.writeString(
                         directory.resolve("leader.keys"), "team admin " + ScopeChecks.LIMITED);
                 await().atMost(Server.TIMEOUT)
-                        .until(
-                                () ->
-                                        leader.api()
-                                                        .withKey(ScopeChecks.LIMITED)
-                                                        .get("/metrics")
-                                                        .status()
-                                                == 200);
+                        .until(() ->
+                                leader.api().withKey(ScopeChecks.LIMITED).get("/metrics").status()
+                                        == 200);
                 ApiResponse drop =
                         standby.api()
                                 .withKey(ScopeChecks.LIMITED)

@@ -92,11 +92,9 @@ class KeyScopesIT {
     private static byte[] exportOverGrpc(int port, String stream) {
         var headers = new Metadata();
         Map.of("authorization", "Bearer " + ScopeChecks.LIMITED, "x-index", stream)
-                .forEach(
-                        (name, value) ->
-                                headers.put(
-                                        Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER),
-                                        value));
+                .forEach((name, value) ->
+                        headers.put(
+                                Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
         try (var channel =
                 new QdrantChannel(
                         Grpc.newChannelBuilderForAddress(

@@ -129,13 +129,12 @@ class QdrantPortsIT {
         Map<String, Object> properties = qdrant(ports.get(1), ports.get(2));
         try (var threads = Executors.newSingleThreadExecutor()) {
             var started =
-                    threads.submit(
-                            () ->
-                                    Server.node(
-                                            directory.resolve("starting"),
-                                            LOOPBACK,
-                                            ports.get(0),
-                                            properties));
+                    threads.submit(() ->
+                            Server.node(
+                                    directory.resolve("starting"),
+                                    LOOPBACK,
+                                    ports.get(0),
+                                    properties));
             try {
                 await().pollInterval(Duration.ofMillis(5)).until(() -> accepts(ports.get(1)));
                 assertThat(accepts(ports.get(2))).isTrue();
@@ -403,13 +402,12 @@ class QdrantPortsIT {
         List<Integer> ports = FreePorts.find(2);
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, Object> properties = qdrant(ports.get(1), taken.getLocalPort());
-            assertThatThrownBy(
-                            () ->
-                                    Server.node(
-                                            directory.resolve("conflict"),
-                                            LOOPBACK,
-                                            ports.get(0),
-                                            properties))
+            assertThatThrownBy(() ->
+                            Server.node(
+                                    directory.resolve("conflict"),
+                                    LOOPBACK,
+                                    ports.get(0),
+                                    properties))
                     .rootCause()
                     .hasMessageContainingAll("port " + taken.getLocalPort(), "--qdrant-grpc-port");
         }

@@ -92,13 +92,8 @@ final class QdrantScopeChecks {
         }
         for (Operation operation : unlisted) {
             if (operation.access() == Access.PUBLIC) continue;
-            assertThatThrownBy(
-                            () ->
-                                    grpc.call(
-                                            operation.name(),
-                                            LIMITED,
-                                            new byte[0],
-                                            CallOptions.DEFAULT))
+            assertThatThrownBy(() ->
+                            grpc.call(operation.name(), LIMITED, new byte[0], CallOptions.DEFAULT))
                     .as("%s has no line in %s", operation.name(), ScopeRequest.FILE)
                     .hasMessageContaining("does not support");
         }
@@ -111,10 +106,9 @@ final class QdrantScopeChecks {
 
     private static RestRoute routeOf(ScopeRequest request) {
         return RestRoutes.all().stream()
-                .filter(
-                        route ->
-                                route.method().equals(request.method())
-                                        && RoutePath.of(route.path()).matches(request.target()))
+                .filter(route ->
+                        route.method().equals(request.method())
+                                && RoutePath.of(route.path()).matches(request.target()))
                 .findFirst()
                 .orElseThrow();
     }

@@ -219,17 +219,15 @@ class RevokedKeysIT {
 
     private void awaitQueries(String key, String state, int count) {
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                root.get("/api/v1/cluster/queries")
-                                                        .json()
-                                                        .at("/data/queries")
-                                                        .valueStream())
-                                        .filteredOn(
-                                                query -> query.path("key").asString().equals(key))
-                                        .map(query -> query.path("state").asString())
-                                        .isEqualTo(Collections.nCopies(count, state)));
+                .untilAsserted(() ->
+                        assertThat(
+                                        root.get("/api/v1/cluster/queries")
+                                                .json()
+                                                .at("/data/queries")
+                                                .valueStream())
+                                .filteredOn(query -> query.path("key").asString().equals(key))
+                                .map(query -> query.path("state").asString())
+                                .isEqualTo(Collections.nCopies(count, state)));
     }
 
     private void ingest(String line) throws IOException {

@@ -98,10 +98,8 @@ final class RpcProbe implements AutoCloseable {
 
     private Channel withKey(String key, Map<String, String> others) {
         var headers = new Metadata();
-        others.forEach(
-                (other, value) ->
-                        headers.put(
-                                Metadata.Key.of(other, Metadata.ASCII_STRING_MARSHALLER), value));
+        others.forEach((other, value) ->
+                headers.put(Metadata.Key.of(other, Metadata.ASCII_STRING_MARSHALLER), value));
         var name = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
         if (!key.isEmpty()) headers.put(name, "Bearer " + key);
         return ClientInterceptors.intercept(

@@ -107,10 +107,9 @@ final class ScopeChecks {
             if (!isOpen(route) || route.traits().contains(Trait.ENDLESS)) continue;
             List<String> covered =
                     listed.stream()
-                            .filter(
-                                    request ->
-                                            route.accepts(request.method())
-                                                    && route.path().matches(request.path()))
+                            .filter(request ->
+                                    route.accepts(request.method())
+                                            && route.path().matches(request.path()))
                             .map(ScopeRequest::method)
                             .toList();
             if (route.path() instanceof RoutePath.Regex) {
@@ -185,11 +184,10 @@ final class ScopeChecks {
     private void checkMixedBatch() {
         String items =
                 Stream.of(HIDDEN, MINE, ABSENT, "other-1", MINE)
-                        .map(
-                                stream ->
-                                        "{'create': {'_index': '"
-                                                + stream
-                                                + "', '_id': 'a'}}\\n{'mixed': 1}\\n")
+                        .map(stream ->
+                                "{'create': {'_index': '"
+                                        + stream
+                                        + "', '_id': 'a'}}\\n{'mixed': 1}\\n")
                         .collect(Collectors.joining());
         JsonNode response =
                 expectSuccess(limited, ScopeRequest.parse("POST /_bulk " + items), MINE).json();

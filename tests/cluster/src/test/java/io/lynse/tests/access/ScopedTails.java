@@ -90,10 +90,8 @@ record ScopedTails(Api unlimited, Api limited) {
         var _ =
                 client.sendAsync(
                         request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                part ->
-                                        part.ifPresent(
-                                                bytes -> received.add(new String(bytes, UTF_8)))));
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
+                                part.ifPresent(bytes -> received.add(new String(bytes, UTF_8)))));
     }
 
     private void openWebSocket(HttpClient client, String target, Queue<String> received) {

@@ -62,9 +62,8 @@ class StorageQuotasIT {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         var lines = new StringBuilder();
-        LIMITS.forEach(
-                (name, limits) ->
-                        lines.append("%s admin %s %s\n".formatted(name, key(name), limits)));
+        LIMITS.forEach((name, limits) ->
+                lines.append("%s admin %s %s\n".formatted(name, key(name), limits)));
         String yaml = EqualNode.keys(NODE, Files.writeString(directory.resolve("keys"), lines));
         leader = EqualNode.seed(directory, "a", yaml);
         leader.api()
@@ -113,12 +112,11 @@ class StorageQuotasIT {
         // A key without the quota can exceed it, and the tenant must then be able to free space.
         upsert(Api.at(follower.qdrantRestPort()).withKey(NODE), "points-a", 3).orFail("operator");
         String small = "{'points':[{'id':9,'vector':[1,2]}]}";
-        await().untilAsserted(
-                        () ->
-                                assertRefused(
-                                        send(rest, "PUT /collections/points-a/points", small),
-                                        403,
-                                        "stored_bytes"));
+        await().untilAsserted(() ->
+                assertRefused(
+                        send(rest, "PUT /collections/points-a/points", small),
+                        403,
+                        "stored_bytes"));
         send(rest, points + "/scroll", "{'with_payload':false}").orFail("read");
         send(rest, points + "/payload/delete", "{'points':[0],'keys':['text']}").orFail("keys");
         send(rest, points + "/payload/clear", "{'points':[1]}").orFail("clear");
@@ -156,19 +154,16 @@ class StorageQuotasIT {
 
         send(rest, "DELETE /collections/copies-a", "").orFail("drop");
         create(rest, "copies-c").orFail("create");
-        await().untilAsserted(
-                        () -> {
-                            // Only a write makes this node measure the leader's snapshots.
-                            upsert(rest, "copies-c", 0, 4).orFail("small upsert");
-                            assertThat(usage("copies").at("/used/stored_bytes").asLong())
-                                    .isBetween(600_000L, 700_000L);
-                        });
+        await().untilAsserted(() -> {
+            // Only a write makes this node measure the leader's snapshots.
+            upsert(rest, "copies-c", 0, 4).orFail("small upsert");
+            assertThat(usage("copies").at("/used/stored_bytes").asLong())
+                    .isBetween(600_000L, 700_000L);
+        });
         assertRefused(upsert(rest, "copies-c", 0, 600_000), 403, "stored_bytes");
         send(rest, "DELETE " + snapshots + "/" + name, "").orFail("delete the snapshot");
-        await().untilAsserted(
-                        () ->
-                                assertThat(upsert(rest, "copies-c", 0, 600_000).status())
-                                        .isEqualTo(200));
+        await().untilAsserted(() ->
+                assertThat(upsert(rest, "copies-c", 0, 600_000).status()).isEqualTo(200));
     }
 
     @Test
@@ -190,13 +185,12 @@ class StorageQuotasIT {
         // The collection counted-x, with vectors of size 2 and the cosine distance
         byte[] request = HexFormat.of().parseHex("0a09636f756e7465642d7852060a0408021001");
         try (var grpc = QdrantChannel.at(follower.qdrantGrpcPort())) {
-            assertThatThrownBy(
-                            () ->
-                                    grpc.call(
-                                            "qdrant.Collections/Create",
-                                            key("counted"),
-                                            request,
-                                            CallOptions.DEFAULT))
+            assertThatThrownBy(() ->
+                            grpc.call(
+                                    "qdrant.Collections/Create",
+                                    key("counted"),
+                                    request,
+                                    CallOptions.DEFAULT))
                     .hasMessageContainingAll("RESOURCE_EXHAUSTED", "max_collections=2");
         }
         String existing =
@@ -249,16 +243,9 @@ class StorageQuotasIT {
 
         send(api, "POST /drop_collection", "{'database_name':'shop','collection_name':'a'}")
                 .orFail("drop");
-        await().untilAsserted(
-                        () ->
-                                assertThat(
-                                                call(
-                                                                api,
-                                                                "/import_collection",
-                                                                "c",
-                                                                "'export_path':'one'")
-                                                        .status())
-                                        .isEqualTo(200));
+        await().untilAsserted(() ->
+                assertThat(call(api, "/import_collection", "c", "'export_path':'one'").status())
+                        .isEqualTo(200));
     }
 
     @Test
@@ -283,16 +270,11 @@ class StorageQuotasIT {
                 .orFail("operator");
         var attempts = new AtomicInteger();
         String small = a.formatted("'properties':{'k':'%s'}");
-        await().untilAsserted(
-                        () ->
-                                assertRefused(
-                                        send(
-                                                api,
-                                                open,
-                                                small.formatted(
-                                                        text(4 * attempts.incrementAndGet()))),
-                                        403,
-                                        "stored_bytes"));
+        await().untilAsserted(() ->
+                assertRefused(
+                        send(api, open, small.formatted(text(4 * attempts.incrementAndGet()))),
+                        403,
+                        "stored_bytes"));
         assertRefused(
                 send(api, "POST /create_database", "{'database_name':'texts2'}"),
                 403,
@@ -357,12 +339,9 @@ class StorageQuotasIT {
         assertThat(refused.headers().firstValue("Retry-After")).isPresent();
 
         send(api, "DELETE /api/v1/indexes/logs-a", "").orFail("drop");
-        await().untilAsserted(
-                        () ->
-                                assertThat(
-                                                api.send("POST", "/api/v1/ingest/raw", index, body)
-                                                        .status())
-                                        .isEqualTo(200));
+        await().untilAsserted(() ->
+                assertThat(api.send("POST", "/api/v1/ingest/raw", index, body).status())
+                        .isEqualTo(200));
     }
 
     @Test
@@ -377,10 +356,9 @@ class StorageQuotasIT {
         assertThat(usage("streams").at("/used/max_streams").asInt()).isEqualTo(2);
 
         send(api, "DELETE /api/v1/indexes/streams-b", "").orFail("drop");
-        await().untilAsserted(
-                        () ->
-                                assertThat(ingest(api, "third", "streams-a", "streams-c").text())
-                                        .doesNotContain("max_streams"));
+        await().untilAsserted(() ->
+                assertThat(ingest(api, "third", "streams-a", "streams-c").text())
+                        .doesNotContain("max_streams"));
         assertThat(streams(api)).containsExactly("streams-a", "streams-c");
     }
 
@@ -425,18 +403,15 @@ class StorageQuotasIT {
      */
     private void awaitUseOnLeader(String name, String collection, long bytesMin) {
         Api api = leader.api().withKey(key(name));
-        await().until(
-                        () -> {
-                            assertRefused(
-                                    upsert(rest(leader, name), collection, 0, 1_100_000),
-                                    403,
-                                    "stored_bytes");
-                            return api.get("/api/v1/cluster/usage?local=true")
-                                            .json()
-                                            .requiredAt("/data/usage/0/used/stored_bytes")
-                                            .asLong()
-                                    >= bytesMin;
-                        });
+        await().until(() -> {
+            assertRefused(
+                    upsert(rest(leader, name), collection, 0, 1_100_000), 403, "stored_bytes");
+            return api.get("/api/v1/cluster/usage?local=true")
+                            .json()
+                            .requiredAt("/data/usage/0/used/stored_bytes")
+                            .asLong()
+                    >= bytesMin;
+        });
     }
 
     private JsonNode usage(String name) throws IOException {

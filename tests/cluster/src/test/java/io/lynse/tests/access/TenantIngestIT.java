@@ -123,14 +123,13 @@ class TenantIngestIT {
 
         assertThat(own.status()).isEqualTo(429);
         assertThat(foreign.status()).isEqualTo(400);
-        assertThatThrownBy(
-                        () ->
-                                exportOverGrpc(
-                                        Map.of(
-                                                "authorization",
-                                                "Bearer one-key-0123456789",
-                                                "X-Index",
-                                                "acme-slow")))
+        assertThatThrownBy(() ->
+                        exportOverGrpc(
+                                Map.of(
+                                        "authorization",
+                                        "Bearer one-key-0123456789",
+                                        "X-Index",
+                                        "acme-slow")))
                 .hasMessageContainingAll("UNAVAILABLE", "acme-slow");
     }
 
@@ -143,11 +142,8 @@ class TenantIngestIT {
             socket.getOutputStream().write("<13>delayed\n".getBytes(StandardCharsets.UTF_8));
         }
 
-        await().until(
-                        () ->
-                                root.metric(
-                                                "lynse_logs_ingest_throttled_events_total{protocol=\"syslog\"}")
-                                        == 1);
+        await().until(() ->
+                root.metric("lynse_logs_ingest_throttled_events_total{protocol=\"syslog\"}") == 1);
         assertThat(query("from devices delayed")).isEmpty();
         setRate("devices", "1mb");
         await().untilAsserted(() -> assertThat(query("from devices delayed")).hasSize(1));
@@ -204,10 +200,8 @@ class TenantIngestIT {
     /** Sends one OTLP log record, whose body is {@code x}. */
     private void exportOverGrpc(Map<String, String> headers) {
         var metadata = new Metadata();
-        headers.forEach(
-                (name, value) ->
-                        metadata.put(
-                                Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        headers.forEach((name, value) ->
+                metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
         try (var channel =
                 new QdrantChannel(
                         Grpc.newChannelBuilderForAddress(

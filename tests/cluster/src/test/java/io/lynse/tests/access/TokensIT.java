@@ -446,10 +446,8 @@ class TokensIT {
 
     /** The event follows the response. */
     private void awaitAudit(String... parts) {
-        await().untilAsserted(
-                        () ->
-                                assertThat(audit)
-                                        .anySatisfy(event -> assertThat(event).contains(parts)));
+        await().untilAsserted(() ->
+                assertThat(audit).anySatisfy(event -> assertThat(event).contains(parts)));
     }
 
     private String describeKey(String credential) throws IOException {

@@ -42,15 +42,14 @@ class AlertRoutesIT {
             Api api = node.api();
             var events =
                     Stream.of("a", "a", "b")
-                            .map(
-                                    host ->
-                                            Map.of(
-                                                    "event",
-                                                    TEXT,
-                                                    "host",
-                                                    host,
-                                                    "fields",
-                                                    Map.of("k8s.pod", "x".repeat(300) + host)))
+                            .map(host ->
+                                    Map.of(
+                                            "event",
+                                            TEXT,
+                                            "host",
+                                            host,
+                                            "fields",
+                                            Map.of("k8s.pod", "x".repeat(300) + host)))
                             .toList();
             api.postJson("/api/v1/ingest", Api.JSON.writeValueAsString(events)).orFail("ingest");
             checkInvalidRules(api);

@@ -182,12 +182,11 @@ class AlertmanagerE2E {
         receiver.awaitAlert("firing", FAILED);
         for (Node node : nodes) {
             eventually()
-                    .until(
-                            () ->
-                                    node.api()
-                                            .get("/api/v1/cluster/health")
-                                            .text()
-                                            .contains("alert_rule_failed"));
+                    .until(() ->
+                            node.api()
+                                    .get("/api/v1/cluster/health")
+                                    .text()
+                                    .contains("alert_rule_failed"));
             assertThat(node.api().get("/api/v1/alerts").json().at("/data/rules/0/state").asString())
                     .isEqualTo("failed");
         }
@@ -217,26 +216,20 @@ class AlertmanagerE2E {
 
     private static void put(Api api, String name, Map<String, ?> rule) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                api.send(
-                                                "PUT",
-                                                "/api/v1/alerts/rules/" + name,
-                                                Map.of(),
-                                                Api.JSON.writeValueAsBytes(rule))
-                                        .orFail(name));
+                .untilAsserted(() ->
+                        api.send(
+                                        "PUT",
+                                        "/api/v1/alerts/rules/" + name,
+                                        Map.of(),
+                                        Api.JSON.writeValueAsBytes(rule))
+                                .orFail(name));
     }
 
     private static void ingest(Api api, String lines) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                api.send(
-                                                "POST",
-                                                "/api/v1/ingest/raw",
-                                                Map.of(),
-                                                lines.getBytes(UTF_8))
-                                        .orFail("ingest"));
+                .untilAsserted(() ->
+                        api.send("POST", "/api/v1/ingest/raw", Map.of(), lines.getBytes(UTF_8))
+                                .orFail("ingest"));
     }
 
     private static Instant time(JsonNode text) {

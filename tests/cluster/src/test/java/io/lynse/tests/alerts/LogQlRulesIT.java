@@ -80,11 +80,8 @@ class LogQlRulesIT {
                     .until(() -> webhook.find("firing", "Checkout errors").size() >= 2);
             assertThat(
                             webhook.alerts.stream()
-                                    .map(
-                                            alert ->
-                                                    alert.get("labels")
-                                                            + " "
-                                                            + alert.get("annotations"))
+                                    .map(alert ->
+                                            alert.get("labels") + " " + alert.get("annotations"))
                                     .distinct())
                     .containsExactlyInAnyOrder(
                             """
@@ -129,17 +126,14 @@ class LogQlRulesIT {
             assertThat(actions(importFile(api, FILE, Map.of("skip_refused", true))))
                     .containsExactly("unchanged", "unchanged");
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    rules(api).stream()
-                                                            .flatMap(
-                                                                    rule ->
-                                                                            rule
-                                                                                    .findValuesAsString(
-                                                                                            "pod")
-                                                                                    .stream()))
-                                            .containsExactly("a", "b"));
+                    .untilAsserted(() ->
+                            assertThat(
+                                            rules(api).stream()
+                                                    .flatMap(rule ->
+                                                            rule
+                                                                    .findValuesAsString("pod")
+                                                                    .stream()))
+                                    .containsExactly("a", "b"));
         } finally {
             importFile(api, "groups: []", Map.of("prune", true)).orFail("prune");
             for (String stream : List.of(STREAM, OTHER_STREAM))
@@ -162,34 +156,30 @@ class LogQlRulesIT {
                                 BY_POD,
                                 control -> {
                                     await().atMost(Server.TIMEOUT)
-                                            .untilAsserted(
-                                                    () -> {
-                                                        JsonNode query =
-                                                                node.api()
-                                                                        .get(path)
-                                                                        .json()
-                                                                        .at("/data/queries")
-                                                                        .valueStream()
-                                                                        .filter(
-                                                                                each ->
-                                                                                        each.path(
-                                                                                                        "query")
-                                                                                                .asString()
-                                                                                                .equals(
-                                                                                                        BY_POD))
-                                                                        .findFirst()
-                                                                        .orElseThrow();
+                                            .untilAsserted(() -> {
+                                                JsonNode query =
                                                         node.api()
-                                                                .send(
-                                                                        "DELETE",
-                                                                        path
-                                                                                + "/"
-                                                                                + query.get("id")
-                                                                                        .asString(),
-                                                                        Map.of(),
-                                                                        new byte[0])
-                                                                .orFail("cancel");
-                                                    });
+                                                                .get(path)
+                                                                .json()
+                                                                .at("/data/queries")
+                                                                .valueStream()
+                                                                .filter(each ->
+                                                                        each.path("query")
+                                                                                .asString()
+                                                                                .equals(BY_POD))
+                                                                .findFirst()
+                                                                .orElseThrow();
+                                                node.api()
+                                                        .send(
+                                                                "DELETE",
+                                                                path
+                                                                        + "/"
+                                                                        + query.get("id")
+                                                                                .asString(),
+                                                                Map.of(),
+                                                                new byte[0])
+                                                        .orFail("cancel");
+                                            });
                                     return control.isCancelled();
                                 });
         assertThat(cancelled).isTrue();

@@ -53,10 +53,9 @@ public final class Webhook implements AutoCloseable {
 
     public List<JsonNode> find(String state, String name) {
         return alerts.stream()
-                .filter(
-                        alert ->
-                                alert.path("status").asString().equals(state)
-                                        && alert.at("/labels/alertname").asString().equals(name))
+                .filter(alert ->
+                        alert.path("status").asString().equals(state)
+                                && alert.at("/labels/alertname").asString().equals(name))
                 .toList();
     }
 

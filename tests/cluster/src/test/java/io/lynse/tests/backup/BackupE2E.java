@@ -54,16 +54,14 @@ class BackupE2E {
                 client.createCollection();
                 var stopping = new AtomicBoolean();
                 var load =
-                        new FutureTask<>(
-                                () -> {
-                                    while (!stopping.get()) {
-                                        client.write(
-                                                acknowledged.get(), acknowledged.get() + BATCH);
-                                        acknowledged.addAndGet(BATCH);
-                                        Thread.sleep(Duration.ofMillis(20));
-                                    }
-                                    return true;
-                                });
+                        new FutureTask<>(() -> {
+                            while (!stopping.get()) {
+                                client.write(acknowledged.get(), acknowledged.get() + BATCH);
+                                acknowledged.addAndGet(BATCH);
+                                Thread.sleep(Duration.ofMillis(20));
+                            }
+                            return true;
+                        });
                 Thread.startVirtualThread(load);
                 await().atMost(Server.TIMEOUT)
                         .until(() -> acknowledged.get() >= 10 * BATCH || load.isDone());
@@ -194,12 +192,9 @@ class BackupE2E {
             client.write(next, next + 100);
             client.run("create", named("last"));
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    client.run("sweep", Map.of("dry_run", true))
-                                                    .path("objects")
-                                                    .asInt()
-                                            > 3);
+                    .until(() ->
+                            client.run("sweep", Map.of("dry_run", true)).path("objects").asInt()
+                                    > 3);
             Set<String> before = objects(epochs, "manifests");
             killDuring(
                     node,

@@ -115,20 +115,18 @@ class ClusterBackupIT {
         var attempts = new AtomicInteger();
         var reader = new BucketReader(new DirectoryObjectStore(store));
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () -> {
-                            String name = "attempt-" + attempts.incrementAndGet();
-                            String owner =
-                                    client.run("create", named(name)).path("cluster").asString();
-                            return reader
-                                    .backup(owner, name)
-                                    .orElseThrow()
-                                    .manifests()
-                                    .getFirst()
-                                    .blocks()
-                                    .stream()
-                                    .anyMatch(block -> !block.isLocal());
-                        });
+                .until(() -> {
+                    String name = "attempt-" + attempts.incrementAndGet();
+                    String owner = client.run("create", named(name)).path("cluster").asString();
+                    return reader
+                            .backup(owner, name)
+                            .orElseThrow()
+                            .manifests()
+                            .getFirst()
+                            .blocks()
+                            .stream()
+                            .anyMatch(block -> !block.isLocal());
+                });
 
         String cluster = client.run("create", named("nightly")).path("cluster").asString();
 
@@ -247,12 +245,10 @@ class ClusterBackupIT {
                         int round = rounds.incrementAndGet();
                         assertThat(round).as("rounds of the backup").isLessThanOrEqualTo(2);
                         requests.add(
-                                executor.submit(
-                                        () ->
-                                                api.call(
-                                                        route,
-                                                        RequestBodies.merge(
-                                                                numbered(round), options))));
+                                executor.submit(() ->
+                                        api.call(
+                                                route,
+                                                RequestBodies.merge(numbered(round), options))));
                         await().atMost(Server.TIMEOUT)
                                 .until(() -> hasSwitched(round) || gate.hasWaiters());
                     };

@@ -70,13 +70,12 @@ class MultivectorRecoveryIT {
             write(api, IDS.subList(ROWS / 4, ROWS), "/replace");
             changeBySlices(api);
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    api.clusterInfo()
-                                                            .at("/shard_groups/1/replicas/0/state")
-                                                            .asString())
-                                            .isEqualTo("active"));
+                    .untilAsserted(() ->
+                            assertThat(
+                                            api.clusterInfo()
+                                                    .at("/shard_groups/1/replicas/0/state")
+                                                    .asString())
+                                    .isEqualTo("active"));
 
             int primary = primaryOfSecondGroup(api);
             Objects.requireNonNull(nodes.remove(primary)).close();
@@ -188,12 +187,11 @@ class MultivectorRecoveryIT {
     /** Returns the score for a query of the two unit vectors. */
     private double maxSim(int id) {
         return IntStream.range(0, 2)
-                .mapToDouble(
-                        axis ->
-                                tokens(id).stream()
-                                        .mapToDouble(vector -> vector.get(axis))
-                                        .max()
-                                        .orElseThrow())
+                .mapToDouble(axis ->
+                        tokens(id).stream()
+                                .mapToDouble(vector -> vector.get(axis))
+                                .max()
+                                .orElseThrow())
                 .sum();
     }
 

@@ -161,14 +161,10 @@ class RestoreMistakesE2E {
             cluster.withStore(Map.of("LYNSE_RESTORE_FROM_BUCKET", "true"));
             for (Node node : cluster.nodes()) node.start();
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    cluster.nodes().stream()
-                                            .anyMatch(
-                                                    node ->
-                                                            !node.isAlive()
-                                                                    && node.output()
-                                                                            .contains(ACCEPT)));
+                    .until(() ->
+                            cluster.nodes().stream()
+                                    .anyMatch(node ->
+                                            !node.isAlive() && node.output().contains(ACCEPT)));
             for (Node node : cluster.nodes()) node.kill();
 
             cluster.withStore(Map.of("LYNSE_ACCEPT_DATA_LOSS", "true"));
@@ -311,15 +307,14 @@ class RestoreMistakesE2E {
             client.events().sendLines(lines, null).orFail("ingest");
         }
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                !find(store, "/blocks/.*seg").isEmpty()
-                                        && client.api()
-                                                        .get("/api/v1/cluster/status")
-                                                        .json()
-                                                        .at("/data/pending_uploads")
-                                                        .asInt(-1)
-                                                == 0);
+                .until(() ->
+                        !find(store, "/blocks/.*seg").isEmpty()
+                                && client.api()
+                                                .get("/api/v1/cluster/status")
+                                                .json()
+                                                .at("/data/pending_uploads")
+                                                .asInt(-1)
+                                        == 0);
         client.run("create", named("loaded"));
     }
 

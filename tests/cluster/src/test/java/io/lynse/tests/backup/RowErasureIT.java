@@ -110,14 +110,10 @@ class RowErasureIT {
 
             // The coordinators share a snapshot root, so each of them finds the snapshot.
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(status(second.api()).path("snapshots"))
-                                            .hasSize(2)
-                                            .allMatch(
-                                                    path ->
-                                                            path.asString()
-                                                                    .contains("snapshots/old")));
+                    .untilAsserted(() ->
+                            assertThat(status(second.api()).path("snapshots"))
+                                    .hasSize(2)
+                                    .allMatch(path -> path.asString().contains("snapshots/old")));
             FileSystemUtils.deleteRecursively(directory.resolve("snapshots/old"));
 
             nodes.start(1, settings());
@@ -248,11 +244,10 @@ class RowErasureIT {
     private static void sweepUntilComplete(Api api) {
         await().atMost(Duration.ofMinutes(10))
                 .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(
-                        () -> {
-                            new BackupClient(api).finish("sweep", Map.of());
-                            assertState(api, "complete");
-                        });
+                .untilAsserted(() -> {
+                    new BackupClient(api).finish("sweep", Map.of());
+                    assertState(api, "complete");
+                });
     }
 
     private static void awaitState(Api api, String state) {

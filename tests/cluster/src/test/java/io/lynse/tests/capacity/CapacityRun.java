@@ -119,21 +119,17 @@ class CapacityRun {
     private static void awaitWarnings(FullCluster cluster) {
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                cluster.problems()
-                                                        .valueStream()
-                                                        .filter(
-                                                                problem ->
-                                                                        problem.path("code")
-                                                                                .asString()
-                                                                                .equals(
-                                                                                        FullCluster
-                                                                                                .NEAR_LIMIT))
-                                                        .toList()
-                                                        .toString())
-                                        .contains(FULL_RESOURCES));
+                .untilAsserted(() ->
+                        assertThat(
+                                        cluster.problems()
+                                                .valueStream()
+                                                .filter(problem ->
+                                                        problem.path("code")
+                                                                .asString()
+                                                                .equals(FullCluster.NEAR_LIMIT))
+                                                .toList()
+                                                .toString())
+                                .contains(FULL_RESOURCES));
     }
 
     /** Another node has as many live tails as it allows. None may miss or repeat an event. */

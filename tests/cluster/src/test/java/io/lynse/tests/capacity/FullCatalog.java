@@ -48,15 +48,14 @@ final class FullCatalog implements Content {
     private ApiResponse createAliases(int first, int count) {
         var actions =
                 IntStream.range(first, first + count)
-                        .mapToObj(
-                                number ->
-                                        Map.of(
-                                                "action",
-                                                "create",
-                                                "alias_name",
-                                                "a" + number,
-                                                "collection_name",
-                                                LargeCollection.NAME))
+                        .mapToObj(number ->
+                                Map.of(
+                                        "action",
+                                        "create",
+                                        "alias_name",
+                                        "a" + number,
+                                        "collection_name",
+                                        LargeCollection.NAME))
                         .toList();
         return client.respond(
                 "POST",

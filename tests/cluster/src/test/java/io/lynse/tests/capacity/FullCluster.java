@@ -113,10 +113,9 @@ final class FullCluster implements AutoCloseable {
     private void assertRecovered() throws IOException {
         for (Node node : nodes()) node.api().get("/readyz").orFail(node.name());
         assertThat(problems())
-                .allMatch(
-                        problem ->
-                                problem.path("code").asString().equals(NEAR_LIMIT)
-                                        || problem.path("severity").asString().equals("info"));
+                .allMatch(problem ->
+                        problem.path("code").asString().equals(NEAR_LIMIT)
+                                || problem.path("severity").asString().equals("info"));
         JsonNode status = EqualCluster.status(leader());
         assertThat(status.path("moves")).isEmpty();
         assertThat(status.path("nodes"))

@@ -43,12 +43,11 @@ final class SmallCollections implements Content.Growing {
                         Map.of("vectors", Map.of("size", DIMENSION, "distance", "Cosine")));
         // A retry finds the collection that an attempt with an unknown outcome has created.
         assertThat(created.status()).as("%s", created).isIn(200, 409);
-        INDEXES.forEach(
-                (field, schema) ->
-                        qdrant.send(
-                                "PUT",
-                                path(collection) + "/index?wait=true",
-                                Map.of("field_name", field, "field_schema", schema)));
+        INDEXES.forEach((field, schema) ->
+                qdrant.send(
+                        "PUT",
+                        path(collection) + "/index?wait=true",
+                        Map.of("field_name", field, "field_schema", schema)));
         add(collection, FIRST_POINTS);
     }
 

@@ -240,12 +240,11 @@ class FinalizeUpgradeIT {
                             .setIds(Wire.ids(Ids.of(1)))
                             .addRemovedVectors("field.f")
                             .build();
-            assertThatThrownBy(
-                            () ->
-                                    writer.write(
-                                            EncodedEntry.of(EntryType.PURGE_VECTORS, purge),
-                                            RequestMemory.unbounded(),
-                                            Deadline.after(Server.TIMEOUT)))
+            assertThatThrownBy(() ->
+                            writer.write(
+                                    EncodedEntry.of(EntryType.PURGE_VECTORS, purge),
+                                    RequestMemory.unbounded(),
+                                    Deadline.after(Server.TIMEOUT)))
                     .hasMessageContaining("finalize-upgrade");
             assertThat(new Commands(api).run("status")).contains("can run: 0.5.0", PENDING);
         }
@@ -321,11 +320,8 @@ class FinalizeUpgradeIT {
                 .contains("can run: " + FormatLevel.CURRENT.release())
                 .doesNotContain(PENDING);
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                api.get("/api/v1/cluster/events")
-                                        .text()
-                                        .contains("upgrade_finalized"));
+                .until(() ->
+                        api.get("/api/v1/cluster/events").text().contains("upgrade_finalized"));
     }
 
     /** Writes a new collection, and backs it up. */

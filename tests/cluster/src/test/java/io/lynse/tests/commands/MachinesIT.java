@@ -28,36 +28,30 @@ class MachinesIT {
             Api api = a.api();
             var lynse = new Commands(api);
             lynse.run("cluster", "set-replication-factor", "2", "--yes");
-            eventually(
-                    () ->
-                            assertThat(api.clusterInfo().path("min_active_members").asInt())
-                                    .isEqualTo(2));
+            eventually(() ->
+                    assertThat(api.clusterInfo().path("min_active_members").asInt()).isEqualTo(2));
             lynse.run("cluster", "set-min-active-members", "1");
-            eventually(
-                    () ->
-                            assertThat(lynse.run("status"))
-                                    .contains(
-                                            "cluster healthy",
-                                            "replication factor 2",
-                                            "info: [single_machine]"));
+            eventually(() ->
+                    assertThat(lynse.run("status"))
+                            .contains(
+                                    "cluster healthy",
+                                    "replication factor 2",
+                                    "info: [single_machine]"));
 
             try (EqualNode _ = a.join(directory, "c", "machine: m2")) {
-                eventually(
-                        () ->
-                                assertThat(nodes(api).valueStream().map(MachinesIT::members))
-                                        .containsExactly(1, 1, 2));
+                eventually(() ->
+                        assertThat(nodes(api).valueStream().map(MachinesIT::members))
+                                .containsExactly(1, 1, 2));
             }
 
-            eventually(
-                    () ->
-                            assertThat(nodes(api).at("/2/replacement_in_seconds").asInt(0))
-                                    .isGreaterThan(3600));
+            eventually(() ->
+                    assertThat(nodes(api).at("/2/replacement_in_seconds").asInt(0))
+                            .isGreaterThan(3600));
             eventually(
                     () -> assertThat(lynse.run("status")).contains("replacement of its replicas"));
-            eventually(
-                    () ->
-                            assertThat(api.post("/cluster/forget", Map.of("node", "c")).status())
-                                    .isEqualTo(200));
+            eventually(() ->
+                    assertThat(api.post("/cluster/forget", Map.of("node", "c")).status())
+                            .isEqualTo(200));
             assertThat(nodes(api).valueStream().map(MachinesIT::members)).containsExactly(2, 2);
         }
     }

@@ -136,24 +136,22 @@ class ReplicationFactorIT {
      */
     private static void awaitMembers(Api api, int members) {
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            JsonNode cluster = api.clusterInfo();
-                            assertThat(cluster.at("/topology/replication_factor").asInt())
-                                    .isEqualTo(members);
-                            assertThat(cluster.path("min_active_members").asInt())
-                                    .isEqualTo(members);
-                            for (JsonNode group : cluster.required("shard_groups")) {
-                                assertThat(group.required("replicas").findValuesAsString("state"))
-                                        .hasSize(members - 1)
-                                        .allMatch("active"::equals);
-                            }
-                            assertThat(
-                                            api.get("/api/v1/cluster/status")
-                                                    .json()
-                                                    .at("/data/status")
-                                                    .asString())
-                                    .isEqualTo("healthy");
-                        });
+                .untilAsserted(() -> {
+                    JsonNode cluster = api.clusterInfo();
+                    assertThat(cluster.at("/topology/replication_factor").asInt())
+                            .isEqualTo(members);
+                    assertThat(cluster.path("min_active_members").asInt()).isEqualTo(members);
+                    for (JsonNode group : cluster.required("shard_groups")) {
+                        assertThat(group.required("replicas").findValuesAsString("state"))
+                                .hasSize(members - 1)
+                                .allMatch("active"::equals);
+                    }
+                    assertThat(
+                                    api.get("/api/v1/cluster/status")
+                                            .json()
+                                            .at("/data/status")
+                                            .asString())
+                            .isEqualTo("healthy");
+                });
     }
 }

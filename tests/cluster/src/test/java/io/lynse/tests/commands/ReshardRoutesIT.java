@@ -78,13 +78,12 @@ class ReshardRoutesIT {
                 .contains("already has 2 shards");
         assertThat(api.call("/count", docs).path("count").asInt()).isEqualTo(FullDiskCluster.ROWS);
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(eventTypes(api, "reshard-routes/docs"))
-                                        .containsExactly(
-                                                "resharding_started",
-                                                "resharding_switched",
-                                                "resharding_finished"));
+                .untilAsserted(() ->
+                        assertThat(eventTypes(api, "reshard-routes/docs"))
+                                .containsExactly(
+                                        "resharding_started",
+                                        "resharding_switched",
+                                        "resharding_finished"));
     }
 
     @ParameterizedTest

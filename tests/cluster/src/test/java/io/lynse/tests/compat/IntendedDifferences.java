@@ -43,9 +43,8 @@ record IntendedDifferences(Map<Integer, Set<String>> pointers) {
             return List.of("the response matches; remove it from the list of intended differences");
         }
         return differences.stream()
-                .filter(
-                        difference ->
-                                listed.stream().noneMatch(pointer -> isAt(pointer, difference)))
+                .filter(difference ->
+                        listed.stream().noneMatch(pointer -> isAt(pointer, difference)))
                 .toList();
     }
 

@@ -47,21 +47,16 @@ record JsonComparison(Set<String> volatilePaths, Set<String> unordered) {
     private void compareObjects(
             JsonNode expected, JsonNode actual, String pointer, List<String> found) {
         expected.properties()
-                .forEach(
-                        property -> {
-                            String childPointer =
-                                    pointer
-                                            + "/"
-                                            + property.getKey()
-                                                    .replace("~", "~0")
-                                                    .replace("/", "~1");
-                            JsonNode value = actual.get(property.getKey());
-                            if (value != null) {
-                                compare(property.getValue(), value, childPointer, found);
-                            } else if (!volatilePaths.contains(childPointer)) {
-                                found.add(childPointer + ": missing");
-                            }
-                        });
+                .forEach(property -> {
+                    String childPointer =
+                            pointer + "/" + property.getKey().replace("~", "~0").replace("/", "~1");
+                    JsonNode value = actual.get(property.getKey());
+                    if (value != null) {
+                        compare(property.getValue(), value, childPointer, found);
+                    } else if (!volatilePaths.contains(childPointer)) {
+                        found.add(childPointer + ": missing");
+                    }
+                });
     }
 
     private void compareArrays(

@@ -28,20 +28,17 @@ class ResponseComparisonTest {
 
         assertThat(recording.exchanges())
                 .hasSize(size)
-                .allSatisfy(
-                        exchange -> {
-                            byte[] body =
-                                    exchange.responseJson() == null
-                                            ? exchange.responseBytes()
-                                            : Api.JSON.writeValueAsBytes(exchange.responseJson());
-                            assertThat(
-                                            ResponseComparison.differences(
-                                                    exchange,
-                                                    response(exchange.status(), body),
-                                                    DIRECTORY))
-                                    .as("#" + exchange.number())
-                                    .isEmpty();
-                        });
+                .allSatisfy(exchange -> {
+                    byte[] body =
+                            exchange.responseJson() == null
+                                    ? exchange.responseBytes()
+                                    : Api.JSON.writeValueAsBytes(exchange.responseJson());
+                    assertThat(
+                                    ResponseComparison.differences(
+                                            exchange, response(exchange.status(), body), DIRECTORY))
+                            .as("#" + exchange.number())
+                            .isEmpty();
+                });
     }
 
     @ParameterizedTest
@@ -148,11 +145,10 @@ class ResponseComparisonTest {
     void comparesEveryByteOfBinaryResponses() throws IOException {
         Exchange binary =
                 Recording.read("single").exchanges().stream()
-                        .filter(
-                                each ->
-                                        each.path().startsWith("/head_binary")
-                                                && each.status() == 200
-                                                && each.responseBytes().length > 8)
+                        .filter(each ->
+                                each.path().startsWith("/head_binary")
+                                        && each.status() == 200
+                                        && each.responseBytes().length > 8)
                         .findFirst()
                         .orElseThrow();
         byte[] body = binary.responseBytes();

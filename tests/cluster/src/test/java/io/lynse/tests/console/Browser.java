@@ -122,12 +122,11 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
 
     /** Replaces the content of a field. The keys may include {@link Keys#ENTER}. */
     Browser type(String selector, CharSequence... keys) {
-        return waitUntil(
-                () -> {
-                    WebElement field = find(selector, "");
-                    field.sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE);
-                    field.sendKeys(keys);
-                });
+        return waitUntil(() -> {
+            WebElement field = find(selector, "");
+            field.sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE);
+            field.sendKeys(keys);
+        });
     }
 
     /** Sends keys to the element that has the focus. */
@@ -158,10 +157,9 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(50))
                 .failFast(this::assertNoErrors)
-                .ignoreExceptionsMatching(
-                        failure ->
-                                failure instanceof StaleElementReferenceException
-                                        || failure instanceof ElementNotInteractableException)
+                .ignoreExceptionsMatching(failure ->
+                        failure instanceof StaleElementReferenceException
+                                || failure instanceof ElementNotInteractableException)
                 .untilAsserted(assertions);
         return this;
     }
@@ -256,11 +254,10 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
                 .filter(element -> text.isEmpty() || element.getText().contains(text))
                 .filter(element -> element.isDisplayed() && element.isEnabled())
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        "no enabled element matches %s with the text \"%s\""
-                                                .formatted(selector, text)));
+                .orElseThrow(() ->
+                        new AssertionError(
+                                "no enabled element matches %s with the text \"%s\""
+                                        .formatted(selector, text)));
     }
 
     private void assertNoErrors() {

@@ -35,12 +35,11 @@ class ClusterPageE2E {
             awaitMember(a, "primary");
             awaitMember(b, "in sync");
             assertThat(browser.texts("#nodes button")).as("drain buttons").isEmpty();
-            browser.waitUntil(
-                    () ->
-                            assertThat(browser.texts("#nodes td.number"))
-                                    .as("heap and free disk space")
-                                    .hasSize(4)
-                                    .allMatch(size -> size.matches("[0-9.,]+ [MGT]iB")));
+            browser.waitUntil(() ->
+                    assertThat(browser.texts("#nodes td.number"))
+                            .as("heap and free disk space")
+                            .hasSize(4)
+                            .allMatch(size -> size.matches("[0-9.,]+ [MGT]iB")));
             long epoch = group(cluster.api()).path("primary_epoch").asLong();
 
             browser.click(SWITCH_OVER).waitForText("dialog", b).press(Keys.ESCAPE);

@@ -196,10 +196,8 @@ class FaultDiagnosisE2E {
                 .untilAsserted(() -> assertReports(health(api), status, codes, cause, action));
         await().atMost(TIMEOUT)
                 .pollInSameThread()
-                .untilAsserted(
-                        () ->
-                                assertReports(
-                                        statusCommand(api, status), status, codes, cause, action));
+                .untilAsserted(() ->
+                        assertReports(statusCommand(api, status), status, codes, cause, action));
         String problem = "#problems [data-code=" + codes.getLast() + "]";
         browser.open(api, "#/cluster").waitForText(problem, cause).waitForText(problem, action);
         browser.screenshot("diagnosis-" + codes.getLast());

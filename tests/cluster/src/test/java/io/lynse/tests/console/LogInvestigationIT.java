@@ -342,15 +342,14 @@ class LogInvestigationIT {
         long start = START.getEpochSecond();
         ingest(
                 IntStream.range(0, count)
-                        .mapToObj(
-                                n ->
-                                        Map.of(
-                                                "index",
-                                                stream,
-                                                "time",
-                                                start + n / perSecond,
-                                                "event",
-                                                String.valueOf(n)))
+                        .mapToObj(n ->
+                                Map.of(
+                                        "index",
+                                        stream,
+                                        "time",
+                                        start + n / perSecond,
+                                        "event",
+                                        String.valueOf(n)))
                         .toList());
     }
 

@@ -141,10 +141,9 @@ class LogsPageIT {
                 .release()
                 .perform();
         var tolerance = within(10, ChronoUnit.SECONDS);
-        browser.waitUntil(
-                () ->
-                        assertThat(Instant.parse(parameter("from")))
-                                .isCloseTo(start.plusSeconds(1800), tolerance));
+        browser.waitUntil(() ->
+                assertThat(Instant.parse(parameter("from")))
+                        .isCloseTo(start.plusSeconds(1800), tolerance));
         assertThat(Instant.parse(parameter("to"))).isCloseTo(start.plusSeconds(2250), tolerance);
     }
 
@@ -273,17 +272,16 @@ class LogsPageIT {
         // All lines have the same time, as the lines of one second of syslog do.
         ingest(
                 Stream.of("a <b>start</b>", "a job \"1\" failed", "b other host", "a stop")
-                        .map(
-                                line ->
-                                        Map.of(
-                                                "index",
-                                                "page-patterns",
-                                                "time",
-                                                start.getEpochSecond(),
-                                                "host",
-                                                line.substring(0, 1),
-                                                "event",
-                                                line.substring(2)))
+                        .map(line ->
+                                Map.of(
+                                        "index",
+                                        "page-patterns",
+                                        "time",
+                                        start.getEpochSecond(),
+                                        "host",
+                                        line.substring(0, 1),
+                                        "event",
+                                        line.substring(2)))
                         .toList());
 
         open("from page-patterns | stats count", storedHour() + "&view=patterns")

@@ -225,13 +225,10 @@ class PodLogsIT {
                     .sort((a, b) => a.index - b.index)
                     .map(([match]) => match));
                 """;
-        expected.forEach(
-                (query, matches) ->
-                        assertThat(
-                                        browser.script(
-                                                script, query, "GET web a.b axb post 500 timeout"))
-                                .as(query)
-                                .isEqualTo(matches));
+        expected.forEach((query, matches) ->
+                assertThat(browser.script(script, query, "GET web a.b axb post 500 timeout"))
+                        .as(query)
+                        .isEqualTo(matches));
     }
 
     private boolean isFirstMatchVisible() {

@@ -113,12 +113,11 @@ class SearchPlanPageIT {
         call("/build_vector_field_index", Map.of("field_name", "image", "index_mode", "IVF-L2"));
         call("/build_index", Map.of("index_mode", "HNSW-L2"));
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                call("/list_indexes", Map.of())
-                                                        .findValuesAsString("indexed_rows"))
-                                        .startsWith("8000", "8000"));
+                .untilAsserted(() ->
+                        assertThat(
+                                        call("/list_indexes", Map.of())
+                                                .findValuesAsString("indexed_rows"))
+                                .startsWith("8000", "8000"));
     }
 
     /**
@@ -165,14 +164,10 @@ class SearchPlanPageIT {
                 .contains("field:n", "Field index")
                 .containsPattern("[sS]can\\s+\\d\\s+7\\s+7")
                 .doesNotContain("HNSW");
-        browser.waitUntil(
-                () ->
-                        assertThat(indexRows())
-                                .anyMatch(
-                                        row ->
-                                                row.matches(
-                                                        "all fields Text search .* ready 8,000"
-                                                                + " .*B")));
+        browser.waitUntil(() ->
+                assertThat(indexRows())
+                        .anyMatch(row ->
+                                row.matches("all fields Text search .* ready 8,000" + " .*B")));
 
         browser.type("#near", "[1, 2]", Keys.ENTER).waitForText("#near-problem", "dimension is 4");
     }

@@ -195,11 +195,10 @@ class SignInIT {
 
         provider.control("{\"down\": true}");
         browser.click("#sign-in").waitForText(PROBLEM, "Sign-in at 127.0.0.1");
-        browser.waitUntil(
-                () ->
-                        assertThat(browser.texts(PROBLEM).toString())
-                                .contains("failed")
-                                .doesNotContain("locked"));
+        browser.waitUntil(() ->
+                assertThat(browser.texts(PROBLEM).toString())
+                        .contains("failed")
+                        .doesNotContain("locked"));
         browser.type(KEY_FIELD, ADMIN, Keys.ENTER).waitForText("main", "payroll-items");
         assertThat(browser.texts("#user")).isEmpty();
     }

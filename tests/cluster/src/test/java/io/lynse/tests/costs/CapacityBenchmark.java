@@ -142,13 +142,10 @@ final class CapacityBenchmark implements Benchmark {
                     measureCluster(Files.createDirectories(directory.resolve(count)), nodes));
         }
         var measurements = new ArrayList<Measurement>();
-        results.forEach(
-                (nodes, result) ->
-                        measurements.add(
-                                Measurement.informational(
-                                        "idle: busiest of " + nodes,
-                                        result.idlePercent(),
-                                        "% of a core")));
+        results.forEach((nodes, result) ->
+                measurements.add(
+                        Measurement.informational(
+                                "idle: busiest of " + nodes, result.idlePercent(), "% of a core")));
         for (Load load : LOADS) {
             var costs = new TreeMap<Integer, Cost>();
             results.forEach((nodes, result) -> costs.put(nodes, result.costs().get(load)));
@@ -159,21 +156,19 @@ final class CapacityBenchmark implements Benchmark {
 
     private static List<Measurement> describe(Load load, Map<Integer, Cost> costs) {
         var measurements = new ArrayList<Measurement>();
-        costs.forEach(
-                (nodes, cost) -> {
-                    String name = "%s: %%s %d".formatted(load.label, nodes);
-                    measurements.add(
-                            Measurement.informational(
-                                    name.formatted("busiest of"), cost.busiestNode(), "s"));
-                    measurements.add(
-                            Measurement.informational(
-                                    name.formatted("sum of"), cost.allNodes(), "s"));
-                    measurements.add(
-                            Measurement.informational(
-                                    name.formatted("excluded JIT share of"),
-                                    cost.compilationPercent(),
-                                    "%"));
-                });
+        costs.forEach((nodes, cost) -> {
+            String name = "%s: %%s %d".formatted(load.label, nodes);
+            measurements.add(
+                    Measurement.informational(
+                            name.formatted("busiest of"), cost.busiestNode(), "s"));
+            measurements.add(
+                    Measurement.informational(name.formatted("sum of"), cost.allNodes(), "s"));
+            measurements.add(
+                    Measurement.informational(
+                            name.formatted("excluded JIT share of"),
+                            cost.compilationPercent(),
+                            "%"));
+        });
         Cost three = costs.get(3);
         Cost six = costs.get(6);
         if (three != null && six != null) {

@@ -146,10 +146,8 @@ final class OverloadBenchmark implements Benchmark {
                             .text()
                             .lines()
                             .filter(line -> line.startsWith("jvm_gc_pause_seconds_sum"))
-                            .mapToDouble(
-                                    line ->
-                                            Double.parseDouble(
-                                                    line.substring(line.lastIndexOf(' '))))
+                            .mapToDouble(line ->
+                                    Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                             .sum();
         }
         return seconds;

@@ -81,11 +81,9 @@ record RowLoader(List<Api> apis, String collection) {
         Map<String, ?> database = Map.of("database_name", DATABASE);
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                rows.api().post("/create_database", database).status() == 200
-                                        && rows.post("/required_collection", options).status()
-                                                == 200);
+                .until(() ->
+                        rows.api().post("/create_database", database).status() == 200
+                                && rows.post("/required_collection", options).status() == 200);
         return rows;
     }
 

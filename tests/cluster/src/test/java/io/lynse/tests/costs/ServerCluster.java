@@ -82,21 +82,16 @@ final class ServerCluster implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                api().get("/readyz").status() == 200
-                                        && groupStates().stream()
-                                                .allMatch(
-                                                        group ->
-                                                                group.path("replicas")
-                                                                        .valueStream()
-                                                                        .allMatch(
-                                                                                replica ->
-                                                                                        replica.path(
-                                                                                                        "state")
-                                                                                                .asString()
-                                                                                                .equals(
-                                                                                                        "active"))));
+                .until(() ->
+                        api().get("/readyz").status() == 200
+                                && groupStates().stream()
+                                        .allMatch(group ->
+                                                group.path("replicas")
+                                                        .valueStream()
+                                                        .allMatch(replica ->
+                                                                replica.path("state")
+                                                                        .asString()
+                                                                        .equals("active"))));
     }
 
     /**

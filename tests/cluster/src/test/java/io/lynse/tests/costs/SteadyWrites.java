@@ -35,12 +35,11 @@ final class SteadyWrites implements AutoCloseable {
         this.rows = rows;
         this.perSecond = perSecond;
         IntStream.range(0, CONNECTIONS)
-                .forEach(
-                        number ->
-                                threads.add(
-                                        Thread.ofPlatform()
-                                                .name("steady-" + number)
-                                                .start(() -> run(number))));
+                .forEach(number ->
+                        threads.add(
+                                Thread.ofPlatform()
+                                        .name("steady-" + number)
+                                        .start(() -> run(number))));
     }
 
     private void run(int number) {
@@ -76,11 +75,10 @@ final class SteadyWrites implements AutoCloseable {
     /** Waits until the target rate is reached. Cold code is too slow at first. */
     void awaitSteady() {
         await().atMost(Duration.ofMinutes(5))
-                .until(
-                        () -> {
-                            long before = System.nanoTime() - Duration.ofSeconds(2).toNanos();
-                            return completed.tailSet(before).size() >= 2 * perSecond * 0.95;
-                        });
+                .until(() -> {
+                    long before = System.nanoTime() - Duration.ofSeconds(2).toNanos();
+                    return completed.tailSet(before).size() >= 2 * perSecond * 0.95;
+                });
     }
 
     /**

@@ -95,11 +95,9 @@ final class TimedWrites implements AutoCloseable {
      */
     List<Double> millisBetween(long startNanos, long endNanos) {
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                failure != null
-                                        || writes.stream()
-                                                .anyMatch(write -> write.end() - endNanos > 0));
+                .until(() ->
+                        failure != null
+                                || writes.stream().anyMatch(write -> write.end() - endNanos > 0));
         throwIfFailed();
         return writes.stream()
                 .filter(write -> write.end() - startNanos >= 0 && write.start() - endNanos <= 0)

@@ -116,11 +116,10 @@ class EqualNodePartitionE2E {
     private static void createCollections(Api api) {
         api.callWithRetry("/create_database", Map.of("database_name", "db"));
         Map.of(ROWS, Version.DIMENSION, POINTS, 2, PROBES, 2)
-                .forEach(
-                        (collection, dimension) ->
-                                api.callWithRetry(
-                                        "/required_collection",
-                                        RequestBodies.merge(collection, Map.of("dim", dimension))));
+                .forEach((collection, dimension) ->
+                        api.callWithRetry(
+                                "/required_collection",
+                                RequestBodies.merge(collection, Map.of("dim", dimension))));
     }
 
     private static int leaderIndex(List<Node> nodes) {
@@ -146,11 +145,10 @@ class EqualNodePartitionE2E {
         long rows = ledger.acknowledgedRows();
         int requests = traffic.requests();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                (ledger.acknowledgedRows() > rows + 100
-                                                && traffic.requests() > requests + 40)
-                                        || !traffic.isAlive());
+                .until(() ->
+                        (ledger.acknowledgedRows() > rows + 100
+                                        && traffic.requests() > requests + 40)
+                                || !traffic.isAlive());
     }
 
     /**
@@ -160,10 +158,8 @@ class EqualNodePartitionE2E {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<Integer>> writes =
                     IntStream.range(firstId, firstId + 8 * GROUPS)
-                            .mapToObj(
-                                    id ->
-                                            CompletableFuture.supplyAsync(
-                                                    () -> write(api, id), threads))
+                            .mapToObj(id ->
+                                    CompletableFuture.supplyAsync(() -> write(api, id), threads))
                             .toList();
             return writes.stream().map(CompletableFuture::join).toList();
         }

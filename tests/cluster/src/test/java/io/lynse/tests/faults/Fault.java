@@ -97,13 +97,12 @@ record Fault(Kind kind, Victim victim, long afterMillis, long durationMillis, lo
         Collections.shuffle(faults, random);
         long intervalMillis = lengthMillis / faults.size();
         return IntStream.range(0, faults.size())
-                .mapToObj(
-                        i ->
-                                faults.get(i)
-                                        .after(
-                                                random.nextLong(
-                                                        intervalMillis / 2,
-                                                        intervalMillis + intervalMillis / 2)))
+                .mapToObj(i ->
+                        faults.get(i)
+                                .after(
+                                        random.nextLong(
+                                                intervalMillis / 2,
+                                                intervalMillis + intervalMillis / 2)))
                 .toList();
     }
 

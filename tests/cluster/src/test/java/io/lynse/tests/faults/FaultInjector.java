@@ -56,11 +56,10 @@ final class FaultInjector {
             for (Fault fault : plan) {
                 TimeUnit.MILLISECONDS.sleep(fault.afterMillis());
                 running.add(
-                        threads.submit(
-                                () -> {
-                                    inject(fault);
-                                    return null;
-                                }));
+                        threads.submit(() -> {
+                            inject(fault);
+                            return null;
+                        }));
             }
             for (Future<?> injection : running) injection.get();
         } catch (ExecutionException failed) {

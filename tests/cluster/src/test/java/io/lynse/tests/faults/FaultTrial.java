@@ -120,10 +120,9 @@ final class FaultTrial {
             return "crash window skipped because partitions are not supported";
         }
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                ledger.acknowledgedRows() >= FIRST_ROWS
-                                        && cluster.healthProblems().isEmpty());
+                .until(() ->
+                        ledger.acknowledgedRows() >= FIRST_ROWS
+                                && cluster.healthProblems().isEmpty());
         CrashWindow window = CrashWindow.of(seed);
         boolean replaced = injector.killPrimary(window, random);
         return "a primary killed " + window + (replaced ? " and replaced" : " and NOT replaced");
@@ -175,16 +174,15 @@ final class FaultTrial {
                                         LedgerProblem::kind,
                                         () -> new EnumMap<>(LedgerProblem.Kind.class),
                                         Collectors.toList()));
-        kinds.forEach(
-                (kind, ofKind) ->
-                        violations.add(
-                                source
-                                        + " "
-                                        + ofKind.size()
-                                        + " "
-                                        + kind
-                                        + ", for example "
-                                        + ofKind.subList(0, Math.min(5, ofKind.size()))));
+        kinds.forEach((kind, ofKind) ->
+                violations.add(
+                        source
+                                + " "
+                                + ofKind.size()
+                                + " "
+                                + kind
+                                + ", for example "
+                                + ofKind.subList(0, Math.min(5, ofKind.size()))));
     }
 
     /** Restarts the nodes that have exited, as a process supervisor would. */
@@ -209,12 +207,11 @@ final class FaultTrial {
             violations.add(
                     "divergence between "
                             + group.stream()
-                                    .map(
-                                            member ->
-                                                    member.node().name()
-                                                            + " with "
-                                                            + rowsOf(member).size()
-                                                            + " rows")
+                                    .map(member ->
+                                            member.node().name()
+                                                    + " with "
+                                                    + rowsOf(member).size()
+                                                    + " rows")
                                     .toList());
         }
     }

@@ -48,9 +48,8 @@ class FaultsRun {
                                     environment, directory, Member.SMALL_JVM, COORDINATOR_FLAGS)) {
                 environment
                         .skippedFaults()
-                        .forEach(
-                                (kind, reason) ->
-                                        System.out.println("skipped: " + kind + ": " + reason));
+                        .forEach((kind, reason) ->
+                                System.out.println("skipped: " + kind + ": " + reason));
                 if (CI) {
                     assertThat(environment.skippedFaults())
                             .as(

@@ -49,13 +49,12 @@ final class FreshReads implements AutoCloseable {
     private void repeat(Runnable step) {
         threads.add(
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    while (!stopped) {
-                                        step.run();
-                                        LockSupport.parkNanos(INTERVAL_NANOS);
-                                    }
-                                }));
+                        .start(() -> {
+                            while (!stopped) {
+                                step.run();
+                                LockSupport.parkNanos(INTERVAL_NANOS);
+                            }
+                        }));
     }
 
     void writeThrough(Node node) {

@@ -221,17 +221,13 @@ class KillsRun {
                     new AvailabilityProbe(
                             endpoint.node().api().withTimeout(REQUEST_TIMEOUT), KillsRun::search));
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    searchers.getFirst().successCount() > warmUpRequests
-                                            && IntStream.range(0, LiveCluster.GROUPS)
-                                                    .allMatch(
-                                                            i ->
-                                                                    writers.get(i).successCount()
-                                                                                    > warmUpRequests
-                                                                            && readers.get(i)
-                                                                                            .successCount()
-                                                                                    > warmUpRequests));
+                    .until(() ->
+                            searchers.getFirst().successCount() > warmUpRequests
+                                    && IntStream.range(0, LiveCluster.GROUPS)
+                                            .allMatch(i ->
+                                                    writers.get(i).successCount() > warmUpRequests
+                                                            && readers.get(i).successCount()
+                                                                    > warmUpRequests));
             warmUpRequests = WARM_UP_REQUESTS;
             // The Raft leader may have changed during the warm-up. A coordinator victim is kept,
             // because the clients' endpoint was chosen with it.
@@ -365,11 +361,10 @@ class KillsRun {
         ROUNDS.forEach((outage, rounds) -> System.out.println(tableRow(outage, rounds)));
         long passed =
                 ROUNDS.entrySet().stream()
-                        .mapToLong(
-                                entry ->
-                                        entry.getValue().stream()
-                                                .filter(round -> round.passes(entry.getKey()))
-                                                .count())
+                        .mapToLong(entry ->
+                                entry.getValue().stream()
+                                        .filter(round -> round.passes(entry.getKey()))
+                                        .count())
                         .sum();
         System.out.println(passed + " passed, " + (planned - passed) + " failed");
     }

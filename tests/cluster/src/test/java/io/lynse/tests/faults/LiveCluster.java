@@ -126,12 +126,11 @@ final class LiveCluster implements AutoCloseable {
             case PRIMARY -> shardsAt(groups(group -> List.of(group.path("primary"))));
             case REPLICA ->
                     shardsAt(
-                            groups(
-                                    group ->
-                                            group.path("replicas")
-                                                    .valueStream()
-                                                    .map(replica -> replica.path("uri"))
-                                                    .toList()));
+                            groups(group ->
+                                    group.path("replicas")
+                                            .valueStream()
+                                            .map(replica -> replica.path("uri"))
+                                            .toList()));
             case METADATA_OWNER ->
                     shardsAt(
                             metadata()
@@ -186,13 +185,8 @@ final class LiveCluster implements AutoCloseable {
 
     private List<Member> shardsAt(List<JsonNode> uris) {
         return shards.stream()
-                .filter(
-                        member ->
-                                uris.stream()
-                                        .anyMatch(
-                                                uri ->
-                                                        uri.asString("")
-                                                                .equals(member.node().uri())))
+                .filter(member ->
+                        uris.stream().anyMatch(uri -> uri.asString("").equals(member.node().uri())))
                 .toList();
     }
 

@@ -77,13 +77,12 @@ final class Readers implements AutoCloseable {
     private void run(Api endpoint, Random random) {
         while (!stopped) {
             ledger.beginRead(random)
-                    .ifPresent(
-                            pendingRead ->
-                                    read(
-                                            endpoint,
-                                            pendingRead,
-                                            random.nextBoolean(),
-                                            random.nextBoolean()));
+                    .ifPresent(pendingRead ->
+                            read(
+                                    endpoint,
+                                    pendingRead,
+                                    random.nextBoolean(),
+                                    random.nextBoolean()));
             LockSupport.parkNanos(interval.toNanos());
         }
     }

@@ -71,19 +71,18 @@ class StuckLeaderE2E {
     void otherNodesTakeOverAsPrimaryAndRaftLeader() throws IOException {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                post("/create_database", Map.of("database_name", "db")) == 200
-                                        && post(
-                                                        "/required_collection",
-                                                        Map.of(
-                                                                "database_name",
-                                                                "db",
-                                                                "collection_name",
-                                                                "rows",
-                                                                "dim",
-                                                                1))
-                                                == 200);
+                .until(() ->
+                        post("/create_database", Map.of("database_name", "db")) == 200
+                                && post(
+                                                "/required_collection",
+                                                Map.of(
+                                                        "database_name",
+                                                        "db",
+                                                        "collection_name",
+                                                        "rows",
+                                                        "dim",
+                                                        1))
+                                        == 200);
         Member victim =
                 await("a primary that is the Raft leader")
                         .atMost(TIMEOUT)

@@ -130,11 +130,10 @@ class AddedGroupReshardingIT {
 
     private void awaitStoredGenerations(int onFirstNode, int onSecondNode) {
         await().atMost(ReshardCommand.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(storedGenerations(0)).hasSize(onFirstNode);
-                            assertThat(storedGenerations(1)).hasSize(onSecondNode);
-                        });
+                .untilAsserted(() -> {
+                    assertThat(storedGenerations(0)).hasSize(onFirstNode);
+                    assertThat(storedGenerations(1)).hasSize(onSecondNode);
+                });
     }
 
     /** Returns the ids of the generations whose rows or blobs have a directory on a node. */
@@ -143,10 +142,8 @@ class AddedGroupReshardingIT {
         if (!Files.exists(collections)) return List.of();
         try (Stream<Path> directories = Files.list(collections)) {
             return directories
-                    .map(
-                            path ->
-                                    Long.parseLong(String.valueOf(path.getFileName()))
-                                            % BLOBS_ID_OFFSET)
+                    .map(path ->
+                            Long.parseLong(String.valueOf(path.getFileName())) % BLOBS_ID_OFFSET)
                     .distinct()
                     .toList();
         }

@@ -81,17 +81,15 @@ final class ChangingContent {
     private void read() {
         ledger.beginRead(readerRandom)
                 .filter(read -> read.minVersion() > 0)
-                .ifPresent(
-                        read -> {
-                            JsonNode triple =
-                                    items.call(
-                                                    "/read_by_only_id",
-                                                    Map.of("id", ObservedRow.json(read.id())))
-                                            .required("item");
-                            ObservedRow row =
-                                    ObservedRow.of(triple, Api.JSON.createArrayNode()).getFirst();
-                            assertThat(ledger.endRead(read, row)).isEmpty();
-                        });
+                .ifPresent(read -> {
+                    JsonNode triple =
+                            items.call(
+                                            "/read_by_only_id",
+                                            Map.of("id", ObservedRow.json(read.id())))
+                                    .required("item");
+                    ObservedRow row = ObservedRow.of(triple, Api.JSON.createArrayNode()).getFirst();
+                    assertThat(ledger.endRead(read, row)).isEmpty();
+                });
         // A read of both generations, or of an incomplete one, would count other rows.
         assertThat(items.countLive(FixedContent.FILTER))
                 .as("fixed rows")
@@ -108,13 +106,12 @@ final class ChangingContent {
         List<ObservedRow> versioned =
                 rows.stream()
                         .filter(row -> row.fields().has("version"))
-                        .map(
-                                row ->
-                                        new ObservedRow(
-                                                RowId.of(row.id().asLong()),
-                                                row.vector(),
-                                                row.fields(),
-                                                row.deleted()))
+                        .map(row ->
+                                new ObservedRow(
+                                        RowId.of(row.id().asLong()),
+                                        row.vector(),
+                                        row.fields(),
+                                        row.deleted()))
                         .toList();
         assertThat(ledger.problems(versioned)).isEmpty();
         generated.assertStored(rows.stream().filter(row -> row.fields().isEmpty()).toList());
@@ -263,11 +260,10 @@ final class ChangingContent {
         void assertStored(List<Row> rows) {
             assertThat(rows.size()).as("rows with generated ids").isEqualTo(serials.size());
             assertThat(rows)
-                    .allMatch(
-                            row ->
-                                    !row.deleted()
-                                            && Integer.valueOf(row.vector().required(0).asInt())
-                                                    .equals(serials.get(row.id().asLong())));
+                    .allMatch(row ->
+                            !row.deleted()
+                                    && Integer.valueOf(row.vector().required(0).asInt())
+                                            .equals(serials.get(row.id().asLong())));
             assertThat(rows.stream().map(row -> row.vector().required(0).asInt() / BATCH).toList())
                     .as("batches in insertion order")
                     .isSorted();
@@ -310,11 +306,10 @@ final class ChangingContent {
                             List.of(new float[Version.DIMENSION]),
                             "fields",
                             List.of(Map.of("attached", true)));
-            timed(
-                    () ->
-                            rows.containsKey(id)
-                                    ? items.call("/update", change)
-                                    : items.call("/replace", RequestBodies.merge(change, row)));
+            timed(() ->
+                    rows.containsKey(id)
+                            ? items.call("/update", change)
+                            : items.call("/replace", RequestBodies.merge(change, row)));
             rows.put(id, Api.JSON.readTree(Api.JSON.writeValueAsString(attached)));
 
             String key = "changing-" + n % BLOBS;

@@ -237,23 +237,22 @@ final class FixedContent {
                         List.of(1, 2, 3),
                         "tokens",
                         List.of(List.of(2, 1)))
-                .forEach(
-                        (name, query) -> {
-                            JsonNode found =
-                                    items.qdrant(
-                                                    "POST",
-                                                    points + "/query",
-                                                    Map.of(
-                                                            "using",
-                                                            name,
-                                                            "query",
-                                                            query,
-                                                            "filter",
-                                                            QDRANT_FILTER))
-                                            .required("points");
-                            assertThat(found).as(name).hasSize(10);
-                            read.put("Qdrant's query of " + name, found);
-                        });
+                .forEach((name, query) -> {
+                    JsonNode found =
+                            items.qdrant(
+                                            "POST",
+                                            points + "/query",
+                                            Map.of(
+                                                    "using",
+                                                    name,
+                                                    "query",
+                                                    query,
+                                                    "filter",
+                                                    QDRANT_FILTER))
+                                    .required("points");
+                    assertThat(found).as(name).hasSize(10);
+                    read.put("Qdrant's query of " + name, found);
+                });
         return read;
     }
 
@@ -302,14 +301,13 @@ final class FixedContent {
                 items.rows(Map.of("where", FILTER + " AND n < " + RICH_ROWS)),
                 rows.stream()
                         .filter(row -> row.fields().required("n").asInt() < RICH_ROWS)
-                        .map(
-                                row ->
-                                        new Row(
-                                                row.id(),
-                                                row.vector(),
-                                                row.fields(),
-                                                row.attachments(),
-                                                false))
+                        .map(row ->
+                                new Row(
+                                        row.id(),
+                                        row.vector(),
+                                        row.fields(),
+                                        row.attachments(),
+                                        false))
                         .toList());
         items.call("/delete", Map.of("ids", deletedIds));
     }

@@ -176,37 +176,32 @@ class GrowthE2E {
 
     private void awaitGraphsOnAllMembers(int rows) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            long linked = 0;
-                            for (Node node : cluster.nodes())
-                                linked += Items.linkedRows(node.api());
-                            assertThat(linked)
-                                    .as("rows in the graphs")
-                                    .isGreaterThanOrEqualTo((long) MEMBERS * rows);
-                        });
+                .untilAsserted(() -> {
+                    long linked = 0;
+                    for (Node node : cluster.nodes()) linked += Items.linkedRows(node.api());
+                    assertThat(linked)
+                            .as("rows in the graphs")
+                            .isGreaterThanOrEqualTo((long) MEMBERS * rows);
+                });
     }
 
     /** Waits until any one node can fail. */
     private void awaitRedundancy() {
         for (Node node : cluster.nodes()) EqualCluster.awaitHealthy(node, NODES);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(groups())
-                                    .allSatisfy(
-                                            group ->
-                                                    assertThat(
-                                                                    group.required("replicas")
-                                                                            .findValuesAsString(
-                                                                                    "state"))
-                                                            .containsExactly("active", "active"));
-                            assertThat(
-                                            items.get("/coordinator_status")
-                                                    .at("/params/metadata/healthy_owners")
-                                                    .asInt())
-                                    .isEqualTo(NODES);
-                        });
+                .untilAsserted(() -> {
+                    assertThat(groups())
+                            .allSatisfy(group ->
+                                    assertThat(
+                                                    group.required("replicas")
+                                                            .findValuesAsString("state"))
+                                            .containsExactly("active", "active"));
+                    assertThat(
+                                    items.get("/coordinator_status")
+                                            .at("/params/metadata/healthy_owners")
+                                            .asInt())
+                            .isEqualTo(NODES);
+                });
         log("all nodes are healthy");
     }
 
@@ -256,10 +251,8 @@ class GrowthE2E {
     private Node nodeAt(String uri) {
         int port = URI.create(uri).getPort();
         return cluster.nodes().stream()
-                .filter(
-                        node ->
-                                port == node.port()
-                                        || port == EqualCluster.clusterPort(node.port()))
+                .filter(node ->
+                        port == node.port() || port == EqualCluster.clusterPort(node.port()))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no node has the address " + uri));
     }

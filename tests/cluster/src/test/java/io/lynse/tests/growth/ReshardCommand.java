@@ -52,11 +52,10 @@ record ReshardCommand(Path directory, Node server, Items items) {
     void awaitGracePeriod() {
         await().atMost(TIMEOUT)
                 .pollInSameThread()
-                .untilAsserted(
-                        () ->
-                                assertThat(state().path("stage").asString(""))
-                                        .as("%s", state())
-                                        .isEqualTo("grace_period"));
+                .untilAsserted(() ->
+                        assertThat(state().path("stage").asString(""))
+                                .as("%s", state())
+                                .isEqualTo("grace_period"));
     }
 
     void awaitEnd() {

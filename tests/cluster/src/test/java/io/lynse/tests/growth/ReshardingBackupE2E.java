@@ -196,12 +196,11 @@ class ReshardingBackupE2E {
         // The status reports the last probe, which can predate the last write.
         await().atMost(ReshardCommand.TIMEOUT)
                 .during(Duration.ofSeconds(3))
-                .until(
-                        () ->
-                                EqualCluster.status(original.cluster().node(0))
-                                                .path("pending_uploads")
-                                                .asInt(-1)
-                                        == 0);
+                .until(() ->
+                        EqualCluster.status(original.cluster().node(0))
+                                        .path("pending_uploads")
+                                        .asInt(-1)
+                                == 0);
     }
 
     /** Keeps the store as the loss of every disk would leave it at this moment. */

@@ -158,13 +158,11 @@ final class ReshardingDebugger implements AutoCloseable {
         try {
             Stream.concat(Stream.of(FIRST_STEP), Stream.of(Point.values()).map(point -> point.step))
                     .distinct()
-                    .forEach(
-                            step -> {
-                                var loading =
-                                        process.eventRequestManager().createClassPrepareRequest();
-                                loading.addClassFilter(step);
-                                enable(loading);
-                            });
+                    .forEach(step -> {
+                        var loading = process.eventRequestManager().createClassPrepareRequest();
+                        loading.addClassFilter(step);
+                        enable(loading);
+                    });
             while (true) handle(process.eventQueue().remove(), stepsOfRun);
         } catch (VMDisconnectedException | InterruptedException exited) {
             // A restarted process connects again.

@@ -21,15 +21,14 @@ public final class ClusterJson {
     public static Path write(Path directory, List<String> nodeUris) throws IOException {
         var groups =
                 IntStream.range(0, nodeUris.size())
-                        .mapToObj(
-                                i ->
-                                        Map.of(
-                                                "name",
-                                                "sg" + i,
-                                                "primary",
-                                                nodeUris.get(i),
-                                                "replicas",
-                                                List.of()))
+                        .mapToObj(i ->
+                                Map.of(
+                                        "name",
+                                        "sg" + i,
+                                        "primary",
+                                        nodeUris.get(i),
+                                        "replicas",
+                                        List.of()))
                         .toList();
         return Files.writeString(
                 directory.resolve("cluster.json"),

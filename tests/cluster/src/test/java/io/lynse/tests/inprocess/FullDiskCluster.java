@@ -33,14 +33,9 @@ public record FullDiskCluster(ShardNodes nodes, Server coordinator) implements A
         Map<String, Object> dryRun =
                 RequestBodies.merge(collection, Map.of("shards", 2, "dry_run", true));
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                coordinator
-                                                        .api()
-                                                        .post("/cluster/reshard", dryRun)
-                                                        .text())
-                                        .contains("soft watermark"));
+                .untilAsserted(() ->
+                        assertThat(coordinator.api().post("/cluster/reshard", dryRun).text())
+                                .contains("soft watermark"));
         return new FullDiskCluster(nodes, coordinator);
     }
 

@@ -141,10 +141,9 @@ public final class ShardNodes implements AutoCloseable {
     public static void inParallel(Collection<Runnable> stops) {
         CompletableFuture.allOf(
                         stops.stream()
-                                .map(
-                                        stop ->
-                                                CompletableFuture.runAsync(
-                                                        stop, Thread::startVirtualThread))
+                                .map(stop ->
+                                        CompletableFuture.runAsync(
+                                                stop, Thread::startVirtualThread))
                                 .toArray(CompletableFuture[]::new))
                 .join();
     }

@@ -103,12 +103,8 @@ public final class SharedLayouts implements AutoCloseable {
     private static void awaitServing(Server cluster) {
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () ->
-                                cluster.api()
-                                        .call(
-                                                "/create_database",
-                                                Map.of("database_name", "ready")));
+                .untilAsserted(() ->
+                        cluster.api().call("/create_database", Map.of("database_name", "ready")));
     }
 
     @Override

@@ -182,16 +182,13 @@ public final class Ledger {
             }
             checkRow(row).ifPresent(problems::add);
         }
-        expectations.forEach(
-                (id, expected) -> {
-                    if (!seen.contains(id) && !expected.allowsAbsence()) {
-                        problems.add(
-                                new LedgerProblem(
-                                        Kind.LOST,
-                                        id,
-                                        "is lost: acknowledged " + expected.acknowledged()));
-                    }
-                });
+        expectations.forEach((id, expected) -> {
+            if (!seen.contains(id) && !expected.allowsAbsence()) {
+                problems.add(
+                        new LedgerProblem(
+                                Kind.LOST, id, "is lost: acknowledged " + expected.acknowledged()));
+            }
+        });
         return problems;
     }
 

@@ -56,9 +56,8 @@ class CheckerTest {
             unknown +=
                     (int)
                             history.operations().stream()
-                                    .filter(
-                                            operation ->
-                                                    operation.outcome() instanceof Outcome.Unknown)
+                                    .filter(operation ->
+                                            operation.outcome() instanceof Outcome.Unknown)
                                     .count();
             assertThat(history.check())
                     .as("seed %d", seed)

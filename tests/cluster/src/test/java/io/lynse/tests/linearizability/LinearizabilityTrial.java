@@ -75,13 +75,10 @@ final class LinearizabilityTrial implements AutoCloseable {
                             .count();
             long rejected =
                     operations.stream()
-                            .filter(
-                                    operation ->
-                                            operation.outcome()
-                                                    instanceof
-                                                    Outcome.Completed<CallResult>(
-                                                            CallResult.Rejected _,
-                                                            _))
+                            .filter(operation ->
+                                    operation.outcome()
+                                            instanceof
+                                            Outcome.Completed<CallResult>(CallResult.Rejected _, _))
                             .count();
             return "%d calls (%d reads, %d rejected, %d unknown); %d more not executed; %d faults"
                     .formatted(
@@ -139,10 +136,8 @@ final class LinearizabilityTrial implements AutoCloseable {
         this.owners = new OwnerProcesses(directory, network);
         this.addresses =
                 IntStream.range(0, OwnerProcesses.COUNT)
-                        .mapToObj(
-                                owner ->
-                                        new NodeAddress(
-                                                ProxyNetwork.name(owner), network.httpPort(owner)))
+                        .mapToObj(owner ->
+                                new NodeAddress(ProxyNetwork.name(owner), network.httpPort(owner)))
                         .toList();
     }
 
@@ -165,11 +160,8 @@ final class LinearizabilityTrial implements AutoCloseable {
         declareCounters(coordinators.getFirst());
         MetadataState initial =
                 MetadataState.of(
-                        withRetry(
-                                () ->
-                                        coordinators
-                                                .getFirst()
-                                                .confirmedImage(Deadline.after(TIMEOUT))));
+                        withRetry(() ->
+                                coordinators.getFirst().confirmedImage(Deadline.after(TIMEOUT))));
         List<RecordingClient> all = clients(initial);
         List<OwnerFault> plan;
         List<String> faults;
@@ -228,15 +220,11 @@ final class LinearizabilityTrial implements AutoCloseable {
         while (clients.size() <= number) {
             int caller = OwnerProcesses.COUNT + clients.size();
             clients.add(
-                    ShardClients.overChannels(
-                            node -> {
-                                var proxyAddress =
-                                        network.proxyAddress(
-                                                caller, ProxyNetwork.owner(node.host()));
-                                return NettyChannelBuilder.forAddress(proxyAddress)
-                                        .usePlaintext()
-                                        .build();
-                            }));
+                    ShardClients.overChannels(node -> {
+                        var proxyAddress =
+                                network.proxyAddress(caller, ProxyNetwork.owner(node.host()));
+                        return NettyChannelBuilder.forAddress(proxyAddress).usePlaintext().build();
+                    }));
         }
         return clients.get(number);
     }
@@ -306,13 +294,9 @@ final class LinearizabilityTrial implements AutoCloseable {
                             new Random(random.nextLong())));
         }
         return IntStream.range(0, endpoints.size())
-                .mapToObj(
-                        i ->
-                                new RecordingClient(
-                                        i,
-                                        initial,
-                                        endpoints.get(i),
-                                        new Random(random.nextLong())))
+                .mapToObj(i ->
+                        new RecordingClient(
+                                i, initial, endpoints.get(i), new Random(random.nextLong())))
                 .toList();
     }
 

@@ -34,17 +34,15 @@ record MetadataState(ControlState control, Map<Long, Counter> counters) {
         var counters = new TreeMap<Long, Counter>();
         image.collections()
                 .values()
-                .forEach(
-                        collection -> {
-                            if (collection.name().database().equals(COUNTERS_DATABASE)) {
-                                counters.put(
-                                        collection.id().value(),
-                                        new Counter(collection.nextId(), collection.dimension()));
-                            } else {
-                                collections.put(
-                                        collection.name().toString(), collection.id().value());
-                            }
-                        });
+                .forEach(collection -> {
+                    if (collection.name().database().equals(COUNTERS_DATABASE)) {
+                        counters.put(
+                                collection.id().value(),
+                                new Counter(collection.nextId(), collection.dimension()));
+                    } else {
+                        collections.put(collection.name().toString(), collection.id().value());
+                    }
+                });
         return new MetadataState(
                 new ControlState(image.lease(), databases, collections, image.nextCollectionId()),
                 counters);
@@ -95,11 +93,9 @@ record MetadataState(ControlState control, Map<Long, Counter> counters) {
                                 control.nextCollection()),
                         counters.keySet().stream()
                                 .sorted()
-                                .flatMapToLong(
-                                        id ->
-                                                LongStream.of(
-                                                        counter(id).nextId(),
-                                                        counter(id).dimension())))
+                                .flatMapToLong(id ->
+                                        LongStream.of(
+                                                counter(id).nextId(), counter(id).dimension())))
                 .toArray();
     }
 

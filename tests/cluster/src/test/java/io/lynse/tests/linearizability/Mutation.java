@@ -32,14 +32,13 @@ enum Mutation {
                             Mutation::isAllocation,
                             Mutation::isRead,
                             HistoryOperation::precedes)
-                    .map(
-                            found -> {
-                                long id = counter(found.first());
-                                return withResult(
-                                        history,
-                                        found.second(),
-                                        readWithNextId(found.second(), id, firstId(found.first())));
-                            });
+                    .map(found -> {
+                        long id = counter(found.first());
+                        return withResult(
+                                history,
+                                found.second(),
+                                readWithNextId(found.second(), id, firstId(found.first())));
+                    });
         }
     },
 
@@ -54,17 +53,16 @@ enum Mutation {
                             Mutation::isRead,
                             Mutation::isAllocation,
                             HistoryOperation::precedes)
-                    .map(
-                            found -> {
-                                long id = counter(found.second());
-                                return withResult(
-                                        history,
+                    .map(found -> {
+                        long id = counter(found.second());
+                        return withResult(
+                                history,
+                                found.first(),
+                                readWithNextId(
                                         found.first(),
-                                        readWithNextId(
-                                                found.first(),
-                                                id,
-                                                firstId(found.second()) + count(found.second())));
-                            });
+                                        id,
+                                        firstId(found.second()) + count(found.second())));
+                    });
         }
     },
 
@@ -79,18 +77,15 @@ enum Mutation {
                             Mutation::isAllocation,
                             Mutation::isRead,
                             HistoryOperation::precedes)
-                    .map(
-                            found -> {
-                                long id = counter(found.first());
-                                MetadataState observed = observed(found.second());
-                                return withResult(
-                                        history,
-                                        found.second(),
-                                        readWithNextId(
-                                                found.second(),
-                                                id,
-                                                observed.counter(id).nextId() + 1));
-                            });
+                    .map(found -> {
+                        long id = counter(found.first());
+                        MetadataState observed = observed(found.second());
+                        return withResult(
+                                history,
+                                found.second(),
+                                readWithNextId(
+                                        found.second(), id, observed.counter(id).nextId() + 1));
+                    });
         }
     },
 
@@ -109,18 +104,17 @@ enum Mutation {
                                             && !observed(first)
                                                     .counters()
                                                     .equals(observed(second).counters()))
-                    .map(
-                            found -> {
-                                var swapped =
-                                        withResult(
-                                                history,
-                                                found.first(),
-                                                new Observed(observed(found.second())));
-                                return withResult(
-                                        new CallHistory(history.initial(), swapped),
-                                        found.second(),
-                                        new Observed(observed(found.first())));
-                            });
+                    .map(found -> {
+                        var swapped =
+                                withResult(
+                                        history,
+                                        found.first(),
+                                        new Observed(observed(found.second())));
+                        return withResult(
+                                new CallHistory(history.initial(), swapped),
+                                found.second(),
+                                new Observed(observed(found.first())));
+                    });
         }
     },
 
@@ -136,12 +130,9 @@ enum Mutation {
                             Mutation::isAllocation,
                             (first, second) ->
                                     first.precedes(second) && counter(first) == counter(second))
-                    .map(
-                            found ->
-                                    withResult(
-                                            history,
-                                            found.second(),
-                                            new Changed(firstId(found.first()))));
+                    .map(found ->
+                            withResult(
+                                    history, found.second(), new Changed(firstId(found.first()))));
         }
     },
 
@@ -185,16 +176,15 @@ enum Mutation {
                             Mutation::isRejectedAcquisition,
                             (acquired, rejected) ->
                                     acquire(acquired).seen().equals(acquire(rejected).seen()))
-                    .map(
-                            found ->
-                                    withResult(
-                                            history,
-                                            found.second(),
-                                            new Changed(
-                                                    new LeaseImage(
-                                                            acquire(found.second()).seen().next(),
-                                                            acquire(found.second()).holder(),
-                                                            0))));
+                    .map(found ->
+                            withResult(
+                                    history,
+                                    found.second(),
+                                    new Changed(
+                                            new LeaseImage(
+                                                    acquire(found.second()).seen().next(),
+                                                    acquire(found.second()).holder(),
+                                                    0))));
         }
     },
 
@@ -211,12 +201,11 @@ enum Mutation {
                             (allocated, read) ->
                                     observed(read).counter(counter(allocated)).nextId()
                                             == firstId(allocated) + count(allocated))
-                    .map(
-                            found -> {
-                                var left = new ArrayList<>(history.operations());
-                                left.remove(found.first());
-                                return left;
-                            });
+                    .map(found -> {
+                        var left = new ArrayList<>(history.operations());
+                        left.remove(found.first());
+                        return left;
+                    });
         }
     };
 
@@ -237,9 +226,8 @@ enum Mutation {
         var shuffled =
                 new ArrayList<>(
                         history.operations().stream()
-                                .filter(
-                                        operation ->
-                                                operation.outcome() instanceof Outcome.Completed)
+                                .filter(operation ->
+                                        operation.outcome() instanceof Outcome.Completed)
                                 .toList());
         Collections.shuffle(shuffled, random);
         List<HistoryOperation<Call, CallResult>> seconds =

@@ -49,15 +49,14 @@ record OwnerFault(
         for (int i = 0; i < ofEachKind; i++) kinds.addAll(Arrays.asList(Kind.values()));
         Collections.shuffle(kinds, random);
         return kinds.stream()
-                .map(
-                        kind ->
-                                new OwnerFault(
-                                        kind,
-                                        random.nextBoolean(),
-                                        random.nextInt(owners),
-                                        random.nextInt(CALLS_MIN, CALLS_MAX),
-                                        random.nextInt(DELAY_MILLIS_MIN, DELAY_MILLIS_MAX),
-                                        random.nextInt(DURATION_MILLIS_MIN, DURATION_MILLIS_MAX)))
+                .map(kind ->
+                        new OwnerFault(
+                                kind,
+                                random.nextBoolean(),
+                                random.nextInt(owners),
+                                random.nextInt(CALLS_MIN, CALLS_MAX),
+                                random.nextInt(DELAY_MILLIS_MIN, DELAY_MILLIS_MAX),
+                                random.nextInt(DURATION_MILLIS_MIN, DURATION_MILLIS_MAX)))
                 .toList();
     }
 }

@@ -73,12 +73,11 @@ final class OwnerProcesses implements AutoCloseable {
     /** Returns each owner's local image, without consulting the quorum. */
     List<ReadImageReply> images() {
         return IntStream.range(0, COUNT)
-                .mapToObj(
-                        owner -> {
-                            channels.get(owner).resetConnectBackoff();
-                            return stub(owner, READ_TIMEOUT_MILLIS)
-                                    .read(ReadImageRequest.newBuilder().setStale(true).build());
-                        })
+                .mapToObj(owner -> {
+                    channels.get(owner).resetConnectBackoff();
+                    return stub(owner, READ_TIMEOUT_MILLIS)
+                            .read(ReadImageRequest.newBuilder().setStale(true).build());
+                })
                 .toList();
     }
 

@@ -74,14 +74,13 @@ final class ProxyNetwork implements AutoCloseable {
     /** Returns the host names as one owner resolves them, in {@code /etc/hosts} format. */
     String hosts(int caller) {
         return IntStream.range(0, httpPorts.size())
-                .mapToObj(
-                        owner ->
-                                (owner == caller ? address(owner) : proxyAddress(caller, owner))
-                                                .getAddress()
-                                                .getHostAddress()
-                                        + " "
-                                        + name(owner)
-                                        + "\n")
+                .mapToObj(owner ->
+                        (owner == caller ? address(owner) : proxyAddress(caller, owner))
+                                        .getAddress()
+                                        .getHostAddress()
+                                + " "
+                                + name(owner)
+                                + "\n")
                 .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
     }
 
@@ -93,10 +92,9 @@ final class ProxyNetwork implements AutoCloseable {
     /** Returns the links from all callers to an owner. */
     List<ProxyLink> to(int owner) {
         var found = new ArrayList<ProxyLink>();
-        links.forEach(
-                (pair, link) -> {
-                    if (pair.owner() == owner) found.add(link);
-                });
+        links.forEach((pair, link) -> {
+            if (pair.owner() == owner) found.add(link);
+        });
         return found;
     }
 

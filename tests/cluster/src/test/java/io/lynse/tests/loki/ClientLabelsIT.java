@@ -71,10 +71,9 @@ class ClientLabelsIT {
             return get("query", query)
                     .required("result")
                     .valueStream()
-                    .map(
-                            each ->
-                                    LokiClient.labels(each.required("metric"))
-                                            + each.at("/value/1").asString())
+                    .map(each ->
+                            LokiClient.labels(each.required("metric"))
+                                    + each.at("/value/1").asString())
                     .toList();
         }
 

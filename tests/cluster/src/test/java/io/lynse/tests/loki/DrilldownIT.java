@@ -84,12 +84,11 @@ class DrilldownIT {
                 withIndex,
                 "values",
                 IntStream.range(0, LINES)
-                        .mapToObj(
-                                n ->
-                                        List.of(
-                                                Long.toString(START + (2 * n + 1) * SECOND),
-                                                line.apply(n),
-                                                Map.of("tenant", "t" + n % 2)))
+                        .mapToObj(n ->
+                                List.of(
+                                        Long.toString(START + (2 * n + 1) * SECOND),
+                                        line.apply(n),
+                                        Map.of("tenant", "t" + n % 2)))
                         .toList());
     }
 

@@ -141,11 +141,10 @@ record LogModel(String text, Function<Entry, Optional<Entry>> pipeline) {
     private LogModel lineFilter(Random random) {
         String operator = pick(random, "|=", "!=", "|~", "!~");
         List<String> values =
-                Stream.generate(
-                                () ->
-                                        pick(
-                                                random, "GET", "ET", "00", "(?i)get", "a.b*", "öß",
-                                                "\\d$", "\"", "1.5", ":\\t", "i"))
+                Stream.generate(() ->
+                                pick(
+                                        random, "GET", "ET", "00", "(?i)get", "a.b*", "öß", "\\d$",
+                                        "\"", "1.5", ":\\t", "i"))
                         .limit(pick(random, 1, 1, 2))
                         .toList();
         BiPredicate<String, String> test =

@@ -114,10 +114,9 @@ abstract class LokiApiContract {
         assertThat(LokiClient.entries(data.required("result")))
                 .containsExactlyInAnyOrderElementsOf(
                         logs.entries().stream()
-                                .filter(
-                                        entry ->
-                                                entry.line().startsWith("{")
-                                                        && entry.label("trace").equals("t1"))
+                                .filter(entry ->
+                                        entry.line().startsWith("{")
+                                                && entry.label("trace").equals("t1"))
                                 .map(Entry::withoutMetadata)
                                 .toList());
         JsonNode categories = data.at("/result/0/values/0/2");
@@ -303,11 +302,10 @@ abstract class LokiApiContract {
                 .containsExactlyInAnyOrderElementsOf(
                         logs.entries().stream()
                                 .map(Entry::withoutMetadata)
-                                .filter(
-                                        entry ->
-                                                entry.labels()
-                                                        .entrySet()
-                                                        .containsAll(row.labels().entrySet()))
+                                .filter(entry ->
+                                        entry.labels()
+                                                .entrySet()
+                                                .containsAll(row.labels().entrySet()))
                                 .toList());
     }
 

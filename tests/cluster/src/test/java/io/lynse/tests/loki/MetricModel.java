@@ -183,15 +183,12 @@ record MetricModel(String text, LongFunction<Map<Map<String, String>, Double>> a
                                 .add(value);
                     }
                     var result = new HashMap<Map<String, String>, Double>();
-                    groups.forEach(
-                            (labels, values) ->
-                                    result.put(
-                                            labels,
-                                            function.endsWith("rate")
-                                                    ? reduce("sum", values) * 1000 / millis
-                                                    : reduce(
-                                                            function.replace("_over_time", ""),
-                                                            values)));
+                    groups.forEach((labels, values) ->
+                            result.put(
+                                    labels,
+                                    function.endsWith("rate")
+                                            ? reduce("sum", values) * 1000 / millis
+                                            : reduce(function.replace("_over_time", ""), values)));
                     return result;
                 });
     }
@@ -202,12 +199,10 @@ record MetricModel(String text, LongFunction<Map<Map<String, String>, Double>> a
                 time -> {
                     var groups = new HashMap<Map<String, String>, List<Double>>();
                     at.apply(time)
-                            .forEach(
-                                    (labels, value) ->
-                                            groups.computeIfAbsent(
-                                                            grouping.apply(labels),
-                                                            _ -> new ArrayList<>())
-                                                    .add(value));
+                            .forEach((labels, value) ->
+                                    groups.computeIfAbsent(
+                                                    grouping.apply(labels), _ -> new ArrayList<>())
+                                            .add(value));
                     var result = new HashMap<Map<String, String>, Double>();
                     groups.forEach(
                             (labels, values) -> result.put(labels, reduce(function, values)));
@@ -233,16 +228,13 @@ record MetricModel(String text, LongFunction<Map<Map<String, String>, Double>> a
                 time -> {
                     var result = new HashMap<Map<String, String>, Double>();
                     at.apply(time)
-                            .forEach(
-                                    (labels, value) ->
-                                            combine(
-                                                            scalarFirst ? 2 : value,
-                                                            operator,
-                                                            scalarFirst ? value : 2,
-                                                            value)
-                                                    .ifPresent(
-                                                            combined ->
-                                                                    result.put(labels, combined)));
+                            .forEach((labels, value) ->
+                                    combine(
+                                                    scalarFirst ? 2 : value,
+                                                    operator,
+                                                    scalarFirst ? value : 2,
+                                                    value)
+                                            .ifPresent(combined -> result.put(labels, combined)));
                     return result;
                 });
     }
@@ -259,13 +251,12 @@ record MetricModel(String text, LongFunction<Map<Map<String, String>, Double>> a
                         case "or" -> right.forEach(left::putIfAbsent);
                         default -> {
                             left.keySet().retainAll(right.keySet());
-                            right.forEach(
-                                    (labels, second) ->
-                                            left.computeIfPresent(
-                                                    labels,
-                                                    (_, first) ->
-                                                            combine(first, operator, second, first)
-                                                                    .orElse(null)));
+                            right.forEach((labels, second) ->
+                                    left.computeIfPresent(
+                                            labels,
+                                            (_, first) ->
+                                                    combine(first, operator, second, first)
+                                                            .orElse(null)));
                         }
                     }
                     return left;

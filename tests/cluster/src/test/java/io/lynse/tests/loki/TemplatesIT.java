@@ -29,12 +29,11 @@ class TemplatesIT {
         var client = new LokiClient(layouts.server(layout).api());
         client.push(
                 IntStream.range(0, 4)
-                        .mapToObj(
-                                n ->
-                                        new Entry(
-                                                START + 1 + n,
-                                                "parts=" + n,
-                                                Map.of("index", "templates", "pod", "p" + n)))
+                        .mapToObj(n ->
+                                new Entry(
+                                        START + 1 + n,
+                                        "parts=" + n,
+                                        Map.of("index", "templates", "pod", "p" + n)))
                         .toList());
 
         assertThat(lines(client, "| line_format `{{upper .pod}} {{div 6 .parts}}`"))

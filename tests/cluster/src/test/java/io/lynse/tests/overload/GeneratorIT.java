@@ -21,10 +21,8 @@ import java.util.stream.IntStream;
 class GeneratorIT {
     private static final List<String> QUERIES =
             IntStream.range(0, 1500)
-                    .mapToObj(
-                            seed ->
-                                    QueryRequests.PIPE.generate(
-                                            "query", new SplittableRandom(seed)))
+                    .mapToObj(seed ->
+                            QueryRequests.PIPE.generate("query", new SplittableRandom(seed)))
                     .toList();
 
     /** Every name that the queries use as a command, a function or an operator. */

@@ -123,17 +123,16 @@ final class OverloadTrial {
     }
 
     private void start(ExecutorService threads, Task task) {
-        threads.execute(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (IOException | InterruptedException | RuntimeException | Error failed) {
-                        aborted = true;
-                        var trace = new StringWriter();
-                        failed.printStackTrace(new PrintWriter(trace));
-                        report.fail("a client of the test failed: " + trace);
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                task.run();
+            } catch (IOException | InterruptedException | RuntimeException | Error failed) {
+                aborted = true;
+                var trace = new StringWriter();
+                failed.printStackTrace(new PrintWriter(trace));
+                report.fail("a client of the test failed: " + trace);
+            }
+        });
     }
 
     private void sendExpensiveRequests(TrialNode node, ExpensiveClient client)

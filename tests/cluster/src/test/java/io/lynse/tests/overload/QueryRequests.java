@@ -115,10 +115,8 @@ final class QueryRequests {
         String template = rest.target().replace(COLLECTION_PATH, "/collections/{collection_name}");
         RestRoute route =
                 RestRoutes.all().stream()
-                        .filter(
-                                each ->
-                                        each.method().equals("POST")
-                                                && each.path().equals(template))
+                        .filter(each ->
+                                each.method().equals("POST") && each.path().equals(template))
                         .findFirst()
                         .orElseThrow();
         Message message =

@@ -81,31 +81,24 @@ final class TrialReport {
     synchronized void print() {
         var text = new StringBuilder("%n%-16s".formatted("first key"));
         for (Type type : Type.values()) text.append("%13s".formatted(type));
-        outcomes.forEach(
-                (kind, counts) -> {
-                    text.append("%n%-16s".formatted(kind));
-                    for (Type type : Type.values())
-                        text.append("%13d".formatted(counts.getOrDefault(type, 0)));
-                });
+        outcomes.forEach((kind, counts) -> {
+            text.append("%n%-16s".formatted(kind));
+            for (Type type : Type.values())
+                text.append("%13d".formatted(counts.getOrDefault(type, 0)));
+        });
         text.append(
                 "%n%n%-16s%13s%13s%13s%13s"
                         .formatted("second key", "requests", "p50 ms", "p99 ms", "max ms"));
-        latencies.forEach(
-                (name, times) -> {
-                    List<Duration> sorted = times.stream().sorted().toList();
-                    text.append("%n%-16s%13d".formatted(name, sorted.size()));
-                    for (int percent : List.of(50, 99, 100))
-                        text.append(
-                                "%13d"
-                                        .formatted(
-                                                sorted.get(
-                                                                Math.ceilDiv(
-                                                                                sorted.size()
-                                                                                        * percent,
-                                                                                100)
-                                                                        - 1)
-                                                        .toMillis()));
-                });
+        latencies.forEach((name, times) -> {
+            List<Duration> sorted = times.stream().sorted().toList();
+            text.append("%n%-16s%13d".formatted(name, sorted.size()));
+            for (int percent : List.of(50, 99, 100))
+                text.append(
+                        "%13d"
+                                .formatted(
+                                        sorted.get(Math.ceilDiv(sorted.size() * percent, 100) - 1)
+                                                .toMillis()));
+        });
         System.out.println(text);
     }
 

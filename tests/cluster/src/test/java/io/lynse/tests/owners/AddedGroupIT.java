@@ -95,12 +95,11 @@ class AddedGroupIT {
         create("old");
         upsert("old", 0);
         assertThat(addGroup("sg1", "http://127.0.0.1:1"))
-                .satisfies(
-                        response -> {
-                            assertThat(response.status()).isEqualTo(400);
-                            assertThat(response.error())
-                                    .contains("primary: http://127.0.0.1:1 does not respond");
-                        });
+                .satisfies(response -> {
+                    assertThat(response.status()).isEqualTo(400);
+                    assertThat(response.error())
+                            .contains("primary: http://127.0.0.1:1 does not respond");
+                });
         assertThat(addGroup("sg1", nodes.addresses().getFirst().uri()).status()).isEqualTo(409);
         assertThat(addGroup("sg0", second).status()).as("the name is taken").isEqualTo(409);
         assertThat(addGroup(" ", second).status()).isEqualTo(400);
@@ -116,14 +115,13 @@ class AddedGroupIT {
         assertThat(count("old")).isEqualTo(ROWS);
         assertThat(count("new")).isEqualTo(ROWS);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .contains(
-                                                "lynse_group_leads{group=\"sg1\"} 1.0",
-                                                "lynse_node_healthy{group=\"sg1\",node=\""
-                                                        + second
-                                                        + "\"} 1.0"));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text())
+                                .contains(
+                                        "lynse_group_leads{group=\"sg1\"} 1.0",
+                                        "lynse_node_healthy{group=\"sg1\",node=\""
+                                                + second
+                                                + "\"} 1.0"));
         await().atMost(TIMEOUT)
                 .until(() -> api.clusterInfo().at("/shard_groups/1/nodes/0/lag").asLong(-1) == 0);
     }
@@ -143,12 +141,11 @@ class AddedGroupIT {
         create("docs");
         upsert("docs", 0);
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                api.clusterInfo()
-                                        .at("/shard_groups/1/replicas/0/state")
-                                        .asString()
-                                        .equals("active"));
+                .until(() ->
+                        api.clusterInfo()
+                                .at("/shard_groups/1/replicas/0/state")
+                                .asString()
+                                .equals("active"));
         nodes.stop(1);
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
@@ -219,12 +216,11 @@ class AddedGroupIT {
         Api member = Api.at(nodes.addresses().get(1).httpPort());
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                member.call("/index_mode", collectionBody("docs"))
-                                        .path("index_mode")
-                                        .asString()
-                                        .equals("FLAT-L2"));
+                .until(() ->
+                        member.call("/index_mode", collectionBody("docs"))
+                                .path("index_mode")
+                                .asString()
+                                .equals("FLAT-L2"));
         assertThat(count("docs")).isEqualTo(ROWS);
     }
 
@@ -237,32 +233,25 @@ class AddedGroupIT {
         String breaker = "resilience4j_circuitbreaker_state{name=\"" + uri + "\"";
         postUntilAvailable("/cluster/add-replica", replica).orFail("add-replica");
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .contains(healthy + "1.0", breaker));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
         nodes.stop(1);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .contains(healthy + "0.0", breaker));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text()).contains(healthy + "0.0", breaker));
         await().atMost(TIMEOUT)
                 .until(() -> api.post("/cluster/remove-replica", replica).status() == 200);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .doesNotContain(healthy + "0.0", healthy + "1.0", breaker));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text())
+                                .doesNotContain(healthy + "0.0", healthy + "1.0", breaker));
         nodes.start(1);
         // The coordinator may not have reconnected yet.
         await().atMost(TIMEOUT)
                 .until(() -> api.post("/cluster/add-replica", replica).status() == 200);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .contains(healthy + "1.0", breaker));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
     }
 
     /** Runs both in parallel, because each waits until its deadline for the group that is down. */
@@ -292,13 +281,10 @@ class AddedGroupIT {
     private void create(String collection) {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                api.post(
-                                                        "/required_collection",
-                                                        with(collectionBody(collection), "dim", 2))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        api.post("/required_collection", with(collectionBody(collection), "dim", 2))
+                                        .status()
+                                == 200);
     }
 
     private void upsert(String collection, int firstId) {

@@ -101,10 +101,9 @@ class HostFormationIT {
                 .host("grpc://" + address(0))
                 .poll("old-cluster", List.of(), false, Deadline.after(TIMEOUT));
 
-        assertThatThrownBy(
-                        () ->
-                                HostBootstrap.resolve(
-                                        seed.local, seed.clients, Deadline.after(Duration.ZERO)))
+        assertThatThrownBy(() ->
+                        HostBootstrap.resolve(
+                                seed.local, seed.clients, Deadline.after(Duration.ZERO)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("old-cluster", "cluster.seeds");
     }

@@ -125,13 +125,12 @@ class LargeMetadataIT {
                         .apply(nodes.addresses().getFirst().grpcAddress());
         try {
             await().ignoreExceptions()
-                    .until(
-                            () ->
-                                    MetadataOwnerGrpc.newBlockingStub(channel)
-                                                    .withDeadlineAfter(1, TimeUnit.MINUTES)
-                                                    .read(ReadImageRequest.getDefaultInstance())
-                                                    .getSerializedSize()
-                                            > MetadataSize.BYTES_MAX);
+                    .until(() ->
+                            MetadataOwnerGrpc.newBlockingStub(channel)
+                                            .withDeadlineAfter(1, TimeUnit.MINUTES)
+                                            .read(ReadImageRequest.getDefaultInstance())
+                                            .getSerializedSize()
+                                    > MetadataSize.BYTES_MAX);
         } finally {
             channel.shutdownNow();
         }
@@ -149,16 +148,13 @@ class LargeMetadataIT {
             var catalog = new CatalogLookup(authority);
             // An election can fail a read.
             await().ignoreExceptions()
-                    .untilAsserted(
-                            () -> {
-                                readReplyBytes.set(0);
-                                assertThat(catalog.resolve(new CollectionName("db", "alias-1")))
-                                        .isEqualTo(new CollectionName("db", "c1"));
-                                assertThat(catalog.find(new CollectionName("db", "missing")))
-                                        .isEmpty();
-                                assertThat(readReplyBytes.get())
-                                        .isBetween(1L, (long) SMALL_REPLY_BYTES);
-                            });
+                    .untilAsserted(() -> {
+                        readReplyBytes.set(0);
+                        assertThat(catalog.resolve(new CollectionName("db", "alias-1")))
+                                .isEqualTo(new CollectionName("db", "c1"));
+                        assertThat(catalog.find(new CollectionName("db", "missing"))).isEmpty();
+                        assertThat(readReplyBytes.get()).isBetween(1L, (long) SMALL_REPLY_BYTES);
+                    });
         }
     }
 
@@ -174,14 +170,13 @@ class LargeMetadataIT {
     @Test
     void commandThatAnOlderOwnerCouldNotReadIsRefused() {
         var command = new Command.UpdateDescription(new CollectionId(1), "x".repeat(2 << 20));
-        assertThatThrownBy(
-                        () ->
-                                owner(nodes.addresses().getFirst())
-                                        .propose(
-                                                "",
-                                                new OwnerClient.ProposalId(new byte[16], 2),
-                                                command,
-                                                deadline()))
+        assertThatThrownBy(() ->
+                        owner(nodes.addresses().getFirst())
+                                .propose(
+                                        "",
+                                        new OwnerClient.ProposalId(new byte[16], 2),
+                                        command,
+                                        deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         refused ->

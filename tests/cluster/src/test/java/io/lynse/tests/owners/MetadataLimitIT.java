@@ -73,12 +73,11 @@ class MetadataLimitIT {
                             "fields",
                             List.of(Map.of("t", "2020-01-01T00:00:00Z")));
             api.callWithRetry("/upsert", body("rows", row));
-            await().until(
-                            () ->
-                                    api.callWithRetry("/list_deleted_ids", body("rows", Map.of()))
-                                                    .required("ids")
-                                                    .size()
-                                            == 1);
+            await().until(() ->
+                    api.callWithRetry("/list_deleted_ids", body("rows", Map.of()))
+                                    .required("ids")
+                                    .size()
+                            == 1);
         }
     }
 

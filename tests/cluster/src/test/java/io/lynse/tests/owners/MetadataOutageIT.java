@@ -63,11 +63,9 @@ class MetadataOutageIT {
                                 Map.of("bucket_count", 64, "shard_groups", groups)));
         startCoordinator(cluster.inferredOwners());
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                api().post("/create_database", Map.of("database_name", "db"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        api().post("/create_database", Map.of("database_name", "db")).status()
+                                == 200);
         await().atMost(TIMEOUT)
                 .until(() -> api().post("/required_collection", with("dim", 2)).status() == 200);
     }
@@ -102,30 +100,28 @@ class MetadataOutageIT {
 
         nodes.stop(1);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(metadata().at("/healthy_owners").asInt()).isEqualTo(2);
-                            StatusProblems.assertReports(
-                                    metadata(),
-                                    ProblemCode.OWNER_UNRESPONSIVE,
-                                    nodes.addresses().get(1).grpcAddress());
-                        });
+                .untilAsserted(() -> {
+                    assertThat(metadata().at("/healthy_owners").asInt()).isEqualTo(2);
+                    StatusProblems.assertReports(
+                            metadata(),
+                            ProblemCode.OWNER_UNRESPONSIVE,
+                            nodes.addresses().get(1).grpcAddress());
+                });
         awaitDatabaseCreated("without-one");
 
         nodes.stop(2);
         await().atMost(TIMEOUT).until(() -> !metadata().at("/decides").asBoolean());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> { // the old leader may accept one more proposal
-                            ApiResponse rejected = createDatabase("without-two");
-                            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-                            assertThat(rejected.error())
-                                    .contains(
-                                            "the metadata owners have no quorum",
-                                            nodes.addresses().get(1).uri() + " cannot be reached",
-                                            "known collections continue",
-                                            "2 of 3");
-                        });
+                .untilAsserted(() -> { // the old leader may accept one more proposal
+                    ApiResponse rejected = createDatabase("without-two");
+                    assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                    assertThat(rejected.error())
+                            .contains(
+                                    "the metadata owners have no quorum",
+                                    nodes.addresses().get(1).uri() + " cannot be reached",
+                                    "known collections continue",
+                                    "2 of 3");
+                });
         ApiResponse unknown =
                 api().post(
                                 "/search",
@@ -161,12 +157,11 @@ class MetadataOutageIT {
         assertThat(metadata().at("/configured_owners/0").asString())
                 .isEqualTo(nodes.addresses().get(3).uri());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(metadata().at("/warnings").toString())
-                                        .contains(
-                                                "127.0.0.1:" + nodes.addresses().get(3).grpcPort(),
-                                                "does not affect an existing cluster"));
+                .untilAsserted(() ->
+                        assertThat(metadata().at("/warnings").toString())
+                                .contains(
+                                        "127.0.0.1:" + nodes.addresses().get(3).grpcPort(),
+                                        "does not affect an existing cluster"));
         await().atMost(TIMEOUT).until(() -> createDatabase("all-the-same").status() == 200);
     }
 
@@ -204,24 +199,22 @@ class MetadataOutageIT {
         for (int group : groups) {
             String id = idIn("sg" + group);
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                ApiResponse written =
-                                        api().post(
-                                                        "/upsert",
-                                                        with(
-                                                                "ids",
-                                                                List.of(id),
-                                                                "vectors",
-                                                                List.of(List.of(1, group))));
-                                assertThat(written.status()).as("%s", written).isEqualTo(200);
-                            });
+                    .untilAsserted(() -> {
+                        ApiResponse written =
+                                api().post(
+                                                "/upsert",
+                                                with(
+                                                        "ids",
+                                                        List.of(id),
+                                                        "vectors",
+                                                        List.of(List.of(1, group))));
+                        assertThat(written.status()).as("%s", written).isEqualTo(200);
+                    });
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                ApiResponse read = api().post("/read_by_only_id", with("id", id));
-                                assertThat(read.status()).as("%s", read).isEqualTo(200);
-                            });
+                    .untilAsserted(() -> {
+                        ApiResponse read = api().post("/read_by_only_id", with("id", id));
+                        assertThat(read.status()).as("%s", read).isEqualTo(200);
+                    });
         }
     }
 
@@ -236,13 +229,12 @@ class MetadataOutageIT {
         var hash = new BucketHash(collection.name(), collection.table().bucketCount());
         return Stream.iterate(0, i -> i + 1)
                 .map(i -> "row-" + i)
-                .filter(
-                        id ->
-                                collection
-                                        .table()
-                                        .groupOf(hash.bucketOf(RowId.of(id)))
-                                        .value()
-                                        .equals(group))
+                .filter(id ->
+                        collection
+                                .table()
+                                .groupOf(hash.bucketOf(RowId.of(id)))
+                                .value()
+                                .equals(group))
                 .findFirst()
                 .orElseThrow();
     }
@@ -250,11 +242,10 @@ class MetadataOutageIT {
     /** The request fails while a group is down, but the metadata change is still committed. */
     private void awaitDatabaseCreated(String database) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            createDatabase(database);
-                            assertThat(api().get("/list_databases").text()).contains(database);
-                        });
+                .untilAsserted(() -> {
+                    createDatabase(database);
+                    assertThat(api().get("/list_databases").text()).contains(database);
+                });
     }
 
     private ApiResponse createDatabase(String name) throws IOException {
@@ -268,11 +259,8 @@ class MetadataOutageIT {
     private static List<String> uris(JsonNode metadata) {
         return metadata.at("/owners")
                 .valueStream()
-                .map(
-                        owner ->
-                                owner.isString()
-                                        ? owner.stringValue()
-                                        : owner.at("/uri").stringValue())
+                .map(owner ->
+                        owner.isString() ? owner.stringValue() : owner.at("/uri").stringValue())
                 .sorted()
                 .toList();
     }

@@ -62,10 +62,9 @@ class OwnerSupervisorIT {
         OwnerSupervisor controller =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                controller.status().owners().size() == 3
-                                        && !controller.status().isDegraded());
+                .until(() ->
+                        controller.status().owners().size() == 3
+                                && !controller.status().isDegraded());
         var lost =
                 controller.status().owners().stream()
                         .filter(owner -> nodes.addresses().getFirst().uri().equals(owner.uri()))
@@ -104,12 +103,11 @@ class OwnerSupervisorIT {
                 .containsExactly(all.get(1).uri());
         for (NodeAddress left : List.of(all.get(0), all.get(2))) {
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    clients.at(left.uri())
-                                            .owner()
-                                            .describe(Deadline.after(TIMEOUT))
-                                            .closed());
+                    .until(() ->
+                            clients.at(left.uri())
+                                    .owner()
+                                    .describe(Deadline.after(TIMEOUT))
+                                    .closed());
         }
         assertThat(uris(changeOwners(controller, all))).as("and three again").hasSize(3);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
@@ -205,18 +203,14 @@ class OwnerSupervisorIT {
         nodes.wipe(0);
         nodes.start(0);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(controller.status().problems())
-                                        .anyMatch(
-                                                problem ->
-                                                        problem.code()
-                                                                        == ProblemCode
-                                                                                .OWNER_DATA_LOST
-                                                                && problem.message()
-                                                                        .contains(
-                                                                                "metadata recover"
-                                                                                    + " --from-cache")));
+                .untilAsserted(() ->
+                        assertThat(controller.status().problems())
+                                .anyMatch(problem ->
+                                        problem.code() == ProblemCode.OWNER_DATA_LOST
+                                                && problem.message()
+                                                        .contains(
+                                                                "metadata recover"
+                                                                        + " --from-cache")));
         assertThat(
                         clients.at(nodes.addresses().getFirst().uri())
                                 .owner()

@@ -78,15 +78,14 @@ class RaftMetadataAuthorityIT {
         OwnerSupervisorIT.createDatabase(authorities.getFirst(), "db");
         assertThat(OwnerSupervisorIT.confirmedDatabases(authorities.getLast())).contains("db");
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                authorities
-                                        .getLast()
-                                        .awaitNewer(
-                                                authorities.getLast().image(),
-                                                Deadline.after(Duration.ofMillis(10)))
-                                        .databases()
-                                        .contains("db"));
+                .until(() ->
+                        authorities
+                                .getLast()
+                                .awaitNewer(
+                                        authorities.getLast().image(),
+                                        Deadline.after(Duration.ofMillis(10)))
+                                .databases()
+                                .contains("db"));
     }
 
     /**
@@ -108,14 +107,11 @@ class RaftMetadataAuthorityIT {
         OwnerSupervisorIT.createDatabase(coordinator("a", nodes), "db");
         for (NodeAddress node : nodes.addresses()) {
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                OwnerState state =
-                                        clients.at(node.uri()).owner().describe(deadline());
-                                assertThat(state.group()).isEqualTo(group);
-                                assertThat(state.owners())
-                                        .containsExactlyInAnyOrderElementsOf(owners);
-                            });
+                    .untilAsserted(() -> {
+                        OwnerState state = clients.at(node.uri()).owner().describe(deadline());
+                        assertThat(state.group()).isEqualTo(group);
+                        assertThat(state.owners()).containsExactlyInAnyOrderElementsOf(owners);
+                    });
         }
     }
 
@@ -146,10 +142,9 @@ class RaftMetadataAuthorityIT {
         nodes.stop(0);
         nodes.start(0);
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                clients.at(first.uri()).owner().describe(deadline()).role()
-                                        != RaftRole.NONE);
+                .until(() ->
+                        clients.at(first.uri()).owner().describe(deadline()).role()
+                                != RaftRole.NONE);
         assertThat(clients.at(first.uri()).owner().describe(deadline()).owners()).isEmpty();
         OwnerSupervisorIT.createDatabase(coordinator("a", nodes), "db");
     }
@@ -402,10 +397,9 @@ class RaftMetadataAuthorityIT {
             nodes.start(node);
         }
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThatThrownBy(() -> coordinator.confirmedImage(deadline()))
-                                        .hasMessageContaining(MetadataRecovery.COMMAND));
+                .untilAsserted(() ->
+                        assertThatThrownBy(() -> coordinator.confirmedImage(deadline()))
+                                .hasMessageContaining(MetadataRecovery.COMMAND));
         stop(coordinator);
         var recovery =
                 new MetadataRecovery(
@@ -480,11 +474,9 @@ class RaftMetadataAuthorityIT {
     @Test
     void rejectedProposalThrowsItsError() throws Exception {
         RaftMetadataAuthority coordinator = coordinator("a", nodes(1));
-        assertThatThrownBy(
-                        () ->
-                                coordinator.propose(
-                                        new Command.FixDimension(new CollectionId(7), 4),
-                                        deadline()))
+        assertThatThrownBy(() ->
+                        coordinator.propose(
+                                new Command.FixDimension(new CollectionId(7), 4), deadline()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failed ->

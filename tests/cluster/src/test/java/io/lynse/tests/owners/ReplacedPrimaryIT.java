@@ -162,15 +162,14 @@ class ReplacedPrimaryIT {
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                api.get("/cluster_info?tables=false")
-                                                        .params()
-                                                        .at("/shard_groups/0/nodes")
-                                                        .valueStream()
-                                                        .map(node -> node.path("state").asString()))
-                                        .containsExactlyInAnyOrder("healthy", "other_cluster"));
+                .untilAsserted(() ->
+                        assertThat(
+                                        api.get("/cluster_info?tables=false")
+                                                .params()
+                                                .at("/shard_groups/0/nodes")
+                                                .valueStream()
+                                                .map(node -> node.path("state").asString()))
+                                .containsExactlyInAnyOrder("healthy", "other_cluster"));
     }
 
     /** The backup is from an earlier epoch, as is usual for a backup of a stopped node. */
@@ -198,16 +197,13 @@ class ReplacedPrimaryIT {
         startCoordinator();
 
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            JsonNode group =
-                                    api.get("/cluster_info?tables=false")
-                                            .params()
-                                            .at("/shard_groups/0");
-                            assertThat(group.path("reason_code").asString())
-                                    .isEqualTo(ProblemCode.WAITING_FOR_WITNESS.toString());
-                            assertThat(group.path("reason").asString()).contains("force-promote");
-                        });
+                .untilAsserted(() -> {
+                    JsonNode group =
+                            api.get("/cluster_info?tables=false").params().at("/shard_groups/0");
+                    assertThat(group.path("reason_code").asString())
+                            .isEqualTo(ProblemCode.WAITING_FOR_WITNESS.toString());
+                    assertThat(group.path("reason").asString()).contains("force-promote");
+                });
         nodes.start(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
@@ -225,12 +221,10 @@ class ReplacedPrimaryIT {
                         List.of());
         try (var shards = ShardClients.overNetwork(null, Tls.NONE)) {
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    shards.at(uri).probe(assignment, Deadline.after(TIMEOUT))
-                                                    instanceof
-                                                    ProbeOutcome.Responded(NodeReport report)
-                                            && report.clusterId().equals("another"));
+                    .until(() ->
+                            shards.at(uri).probe(assignment, Deadline.after(TIMEOUT))
+                                            instanceof ProbeOutcome.Responded(NodeReport report)
+                                    && report.clusterId().equals("another"));
         }
     }
 
@@ -242,34 +236,30 @@ class ReplacedPrimaryIT {
         String uri = nodes.addresses().get(node).uri();
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () -> {
-                            for (ReplicaImage replica :
-                                    coordinator
-                                            .context()
-                                            .getBean(MetadataAuthority.class)
-                                            .image()
-                                            .group(GROUP)
-                                            .replicas()) {
-                                if (replica.member().uri().equals(uri)
-                                        && replica.state() == ReplicaState.ACTIVE) {
-                                    return true;
-                                }
-                            }
-                            return false;
-                        });
+                .until(() -> {
+                    for (ReplicaImage replica :
+                            coordinator
+                                    .context()
+                                    .getBean(MetadataAuthority.class)
+                                    .image()
+                                    .group(GROUP)
+                                    .replicas()) {
+                        if (replica.member().uri().equals(uri)
+                                && replica.state() == ReplicaState.ACTIVE) {
+                            return true;
+                        }
+                    }
+                    return false;
+                });
     }
 
     private void create(String collection) {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                api.post(
-                                                        "/required_collection",
-                                                        with(collectionBody(collection), "dim", 2))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        api.post("/required_collection", with(collectionBody(collection), "dim", 2))
+                                        .status()
+                                == 200);
     }
 
     private void upsert(String collection, int firstId) {

@@ -57,11 +57,9 @@ class StaleStandbyIT {
         List<Integer> ports = FreePorts.find(2);
         leader = coordinator("c1", ports.getFirst(), cluster);
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                leader.post("/create_database", Map.of("database_name", "db"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        leader.post("/create_database", Map.of("database_name", "db")).status()
+                                == 200);
         standby = coordinator("c2", ports.getLast(), cluster);
         create(2);
         assertThat(write(standby, 0, 2).status()).isEqualTo(200);
@@ -137,10 +135,9 @@ class StaleStandbyIT {
     private void create(int dimension) {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                leader.post("/required_collection", with("dim", dimension)).status()
-                                        == 200);
+                .until(() ->
+                        leader.post("/required_collection", with("dim", dimension)).status()
+                                == 200);
     }
 
     private static ApiResponse write(Api api, int firstId, int dimension) {

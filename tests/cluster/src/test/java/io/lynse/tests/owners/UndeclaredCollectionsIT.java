@@ -70,29 +70,26 @@ class UndeclaredCollectionsIT {
                                     "200ms"))) {
                 Api api = coordinator.api();
                 await().atMost(TIMEOUT)
-                        .untilAsserted(
-                                () -> {
-                                    JsonNode info = api.clusterInfo();
-                                    assertThat(info.at("/shard_groups/0/leads").asBoolean())
-                                            .isTrue();
-                                    assertThat(info.at("/shard_groups/1/leads").asBoolean())
-                                            .isFalse();
-                                    assertThat(info.at("/shard_groups/1/nodes/0/state").asString())
-                                            .isEqualTo("not_joined");
-                                    StatusProblems.assertReports(
-                                            info,
-                                            ProblemCode.NODE_NOT_HEALTHY,
-                                            nodeWithData.uri() + " is not_joined",
-                                            "standalone data",
-                                            "cluster adopt");
-                                    assertThat(api.get("/metrics").text())
-                                            .contains(
-                                                    "lynse_node_healthy{group=\"sg1\",node=\""
-                                                            + nodeWithData.uri()
-                                                            + "\"} 0.0",
-                                                    "lynse_group_leads{group=\"sg1\"} 0.0",
-                                                    "lynse_group_leads{group=\"sg0\"} 1.0");
-                                });
+                        .untilAsserted(() -> {
+                            JsonNode info = api.clusterInfo();
+                            assertThat(info.at("/shard_groups/0/leads").asBoolean()).isTrue();
+                            assertThat(info.at("/shard_groups/1/leads").asBoolean()).isFalse();
+                            assertThat(info.at("/shard_groups/1/nodes/0/state").asString())
+                                    .isEqualTo("not_joined");
+                            StatusProblems.assertReports(
+                                    info,
+                                    ProblemCode.NODE_NOT_HEALTHY,
+                                    nodeWithData.uri() + " is not_joined",
+                                    "standalone data",
+                                    "cluster adopt");
+                            assertThat(api.get("/metrics").text())
+                                    .contains(
+                                            "lynse_node_healthy{group=\"sg1\",node=\""
+                                                    + nodeWithData.uri()
+                                                    + "\"} 0.0",
+                                            "lynse_group_leads{group=\"sg1\"} 0.0",
+                                            "lynse_group_leads{group=\"sg0\"} 1.0");
+                        });
             }
             assertThat(
                             standalone

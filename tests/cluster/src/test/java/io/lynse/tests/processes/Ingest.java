@@ -146,14 +146,13 @@ public final class Ingest implements AutoCloseable {
                     case 4, 5 ->
                             writeJson(
                                     "/add",
-                                    Stream.generate(
-                                                    () ->
-                                                            Version.first(
-                                                                    RowId.of(
-                                                                            "w"
-                                                                                    + number
-                                                                                    + "-"
-                                                                                    + nextText++)))
+                                    Stream.generate(() ->
+                                                    Version.first(
+                                                            RowId.of(
+                                                                    "w"
+                                                                            + number
+                                                                            + "-"
+                                                                            + nextText++)))
                                             .limit(BATCH)
                                             .toList());
                     case 6, 7 ->

@@ -149,18 +149,15 @@ public final class ReplicatedGroup implements AutoCloseable {
         Map<String, ?> collection = Map.of("database_name", "db", "collection_name", name);
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                api().post("/create_database", Map.of("database_name", "db"))
-                                                        .status()
-                                                == 200
-                                        && api().post(
-                                                                "/required_collection",
-                                                                RequestBodies.merge(
-                                                                        collection,
-                                                                        Map.of("dim", 2)))
-                                                        .status()
-                                                == 200);
+                .until(() ->
+                        api().post("/create_database", Map.of("database_name", "db")).status()
+                                        == 200
+                                && api().post(
+                                                        "/required_collection",
+                                                        RequestBodies.merge(
+                                                                collection, Map.of("dim", 2)))
+                                                .status()
+                                        == 200);
         return collection;
     }
 
@@ -187,17 +184,15 @@ public final class ReplicatedGroup implements AutoCloseable {
         await("the members have the same rows")
                 .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            byte[] expected = member(0).api().get(all).orFail("head").body();
-                            for (Node member : cluster.members(0)) {
-                                if (!Arrays.equals(
-                                        member.api().get(all).orFail("head").body(), expected)) {
-                                    return false;
-                                }
-                            }
-                            return true;
-                        });
+                .until(() -> {
+                    byte[] expected = member(0).api().get(all).orFail("head").body();
+                    for (Node member : cluster.members(0)) {
+                        if (!Arrays.equals(member.api().get(all).orFail("head").body(), expected)) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
     }
 
     @Override

@@ -98,10 +98,9 @@ class BatchUpdatesIT {
                         : "'points':" + ids;
         String points =
                 ids.stream()
-                        .map(
-                                id ->
-                                        "{'id':%d,'vector':%s,'payload':%s}"
-                                                .formatted(id, vectors(random), payload(random)))
+                        .map(id ->
+                                "{'id':%d,'vector':%s,'payload':%s}"
+                                        .formatted(id, vectors(random), payload(random)))
                         .toList()
                         .toString();
         String updateFilter =

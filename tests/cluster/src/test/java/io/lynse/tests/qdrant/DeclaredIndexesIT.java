@@ -93,10 +93,8 @@ class DeclaredIndexesIT {
         // The snapshot's scan can add an index of the ids to the replaced shard.
         Path replaced = files.getFirst().getParent();
         eventually()
-                .until(
-                        () ->
-                                indexFiles(member).stream()
-                                        .anyMatch(file -> !file.startsWith(replaced)));
+                .until(() ->
+                        indexFiles(member).stream().anyMatch(file -> !file.startsWith(replaced)));
         if (layout == Layout.EQUAL_NODE) checkResharding(deployment);
     }
 
@@ -150,29 +148,27 @@ class DeclaredIndexesIT {
                 .untilAsserted(
                         () -> deployment.api().post("/cluster/reshard", request).orFail("reshard"));
         eventually()
-                .until(
-                        () ->
-                                indexFiles(node).stream()
-                                                .map(Path::getParent)
-                                                .distinct()
-                                                .filter(shard -> !before.contains(shard))
-                                                .count()
-                                        == 2);
+                .until(() ->
+                        indexFiles(node).stream()
+                                        .map(Path::getParent)
+                                        .distinct()
+                                        .filter(shard -> !before.contains(shard))
+                                        .count()
+                                == 2);
         awaitGreen(deployment.rest());
     }
 
     private static void load(Api rest) throws IOException {
         eventually()
-                .untilAsserted(
-                        () ->
-                                send(
-                                                rest,
-                                                "PUT",
-                                                PATH,
-                                                "{'vectors': {'size': 1, 'distance': 'Dot'},"
-                                                        + " 'shard_number': 1, 'hnsw_config': {'m':"
-                                                        + " 0}}")
-                                        .orFail("create"));
+                .untilAsserted(() ->
+                        send(
+                                        rest,
+                                        "PUT",
+                                        PATH,
+                                        "{'vectors': {'size': 1, 'distance': 'Dot'},"
+                                                + " 'shard_number': 1, 'hnsw_config': {'m':"
+                                                + " 0}}")
+                                .orFail("create"));
         String point = "{'id': %d, 'vector': [1], 'payload': {'tenant': 't%d', 'padding': '%s'}}";
         String points =
                 IntStream.range(0, POINTS)

@@ -98,12 +98,11 @@ class DistanceMatrixIT {
             case "sparse" -> from % 10 == to % 10 ? a[0] * b[0] : Double.NaN;
             default ->
                     Arrays.stream(tokens.get(from))
-                            .mapToDouble(
-                                    query ->
-                                            Arrays.stream(tokens.get(to))
-                                                    .mapToDouble(stored -> dot(query, stored))
-                                                    .max()
-                                                    .orElseThrow())
+                            .mapToDouble(query ->
+                                    Arrays.stream(tokens.get(to))
+                                            .mapToDouble(stored -> dot(query, stored))
+                                            .max()
+                                            .orElseThrow())
                             .sum();
         };
     }

@@ -138,12 +138,11 @@ class IndexSettingsIT {
             try (Server upgraded =
                     Server.coordinator(config, directory.resolve("cache.json"), settings())) {
                 await().atMost(Server.TIMEOUT)
-                        .untilAsserted(
-                                () ->
-                                        upgraded.api()
-                                                .call(
-                                                        "/create_database",
-                                                        Map.of("database_name", "qdrant")));
+                        .untilAsserted(() ->
+                                upgraded.api()
+                                        .call(
+                                                "/create_database",
+                                                Map.of("database_name", "qdrant")));
                 assertGated(upgraded);
             }
         }

@@ -55,15 +55,8 @@ class IndexStatusIT {
     private static void upsert(Api rest, int from, int to) throws IOException {
         String points =
                 IntStream.range(from, to)
-                        .mapToObj(
-                                id ->
-                                        "{'id': "
-                                                + id
-                                                + ", 'vector': ["
-                                                + id % 50
-                                                + ", "
-                                                + id / 50
-                                                + "]}")
+                        .mapToObj(id ->
+                                "{'id': " + id + ", 'vector': [" + id % 50 + ", " + id / 50 + "]}")
                         .collect(Collectors.joining(","));
         send(rest, "PUT", PATH + "/points", "{'points': [" + points + "]}").orFail("upsert");
     }

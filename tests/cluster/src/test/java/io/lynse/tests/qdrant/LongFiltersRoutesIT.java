@@ -227,13 +227,12 @@ class LongFiltersRoutesIT {
 
     private static void awaitHealthy(Api api) {
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                api.get("/api/v1/cluster/status")
-                                        .json()
-                                        .at("/data/status")
-                                        .asString("")
-                                        .equals("healthy"));
+                .until(() ->
+                        api.get("/api/v1/cluster/status")
+                                .json()
+                                .at("/data/status")
+                                .asString("")
+                                .equals("healthy"));
     }
 
     private static void load(Api api) {

@@ -120,14 +120,13 @@ record NaiveScores(String distance) {
 
     static Vector withIdf(Vector query, Collection<Vector> corpus) {
         var weighted = new HashMap<>(query.rows().getFirst());
-        weighted.replaceAll(
-                (index, value) -> {
-                    long found =
-                            corpus.stream()
-                                    .filter(point -> point.rows().getFirst().containsKey(index))
-                                    .count();
-                    return value * Math.log((corpus.size() - found + 0.5) / (found + 0.5) + 1);
-                });
+        weighted.replaceAll((index, value) -> {
+            long found =
+                    corpus.stream()
+                            .filter(point -> point.rows().getFirst().containsKey(index))
+                            .count();
+            return value * Math.log((corpus.size() - found + 0.5) / (found + 0.5) + 1);
+        });
         return new Vector(List.of(weighted));
     }
 

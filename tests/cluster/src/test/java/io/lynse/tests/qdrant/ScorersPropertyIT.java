@@ -137,10 +137,9 @@ class ScorersPropertyIT {
                                 kind);
         List<String> context =
                 IntStream.rangeClosed(1, pairs)
-                        .mapToObj(
-                                i ->
-                                        "{'positive':%s,'negative':%s}"
-                                                .formatted(json.get(i), json.get(i + pairs)))
+                        .mapToObj(i ->
+                                "{'positive':%s,'negative':%s}"
+                                        .formatted(json.get(i), json.get(i + pairs)))
                         .toList();
         List<String> feedback =
                 IntStream.range(1, all.size())
@@ -220,11 +219,10 @@ class ScorersPropertyIT {
             String body) {
         var expected = new TreeMap<Integer, Double>();
         points(name)
-                .forEach(
-                        (id, point) -> {
-                            double score = query.score().applyAsDouble(point);
-                            if (selected.test(id) && !Double.isNaN(score)) expected.put(id, score);
-                        });
+                .forEach((id, point) -> {
+                    double score = query.score().applyAsDouble(point);
+                    if (selected.test(id) && !Double.isNaN(score)) expected.put(id, score);
+                });
         Comparator<Double> order =
                 query.ascending() ? Comparator.naturalOrder() : Comparator.reverseOrder();
         List<Double> best = expected.values().stream().sorted(order).limit(limit).toList();

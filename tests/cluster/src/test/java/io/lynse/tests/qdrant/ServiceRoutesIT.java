@@ -118,14 +118,13 @@ class ServiceRoutesIT {
                 .isEqualTo(400);
 
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(admin.get("/metrics").text())
-                                    .contains("/points/count\",status=\"400\"");
-                            assertThat(admin.get("/metrics?per_collection=true").text())
-                                    .contains("status=\"400\",collection=\"found\"")
-                                    .doesNotContain("invented");
-                        });
+                .untilAsserted(() -> {
+                    assertThat(admin.get("/metrics").text())
+                            .contains("/points/count\",status=\"400\"");
+                    assertThat(admin.get("/metrics?per_collection=true").text())
+                            .contains("status=\"400\",collection=\"found\"")
+                            .doesNotContain("invented");
+                });
         assertThat(admin.get("/telemetry?per_collection=true").text()).doesNotContain("invented");
     }
 
@@ -173,20 +172,19 @@ class ServiceRoutesIT {
 
         // These routes omit the count of a group that responds slowly.
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            JsonNode info = result(rest, path + "/cluster");
-                            assertThat(info.at("/shard_count").asInt()).isEqualTo(EqualNode.GROUPS);
-                            assertThat(info.findValuesAsString("state"))
-                                    .containsExactly("Active", "Active");
-                            assertThat(
-                                            info.findValues("points_count").stream()
-                                                    .mapToInt(count -> count.asInt(0))
-                                                    .sum())
-                                    .isEqualTo(97);
-                            assertThat(rest.get("/metrics").text().lines())
-                                    .contains("collection_points{id=\"service_shards\"} 97");
-                        });
+                .untilAsserted(() -> {
+                    JsonNode info = result(rest, path + "/cluster");
+                    assertThat(info.at("/shard_count").asInt()).isEqualTo(EqualNode.GROUPS);
+                    assertThat(info.findValuesAsString("state"))
+                            .containsExactly("Active", "Active");
+                    assertThat(
+                                    info.findValues("points_count").stream()
+                                            .mapToInt(count -> count.asInt(0))
+                                            .sum())
+                            .isEqualTo(97);
+                    assertThat(rest.get("/metrics").text().lines())
+                            .contains("collection_points{id=\"service_shards\"} 97");
+                });
         assertThat(rest.get("/collections/service_none/cluster").status()).isEqualTo(404);
     }
 
@@ -206,41 +204,31 @@ class ServiceRoutesIT {
         String grpcSeries = "grpc_responses_total{endpoint=\"/" + CLUSTER_INFO + "\",status=";
         String upserts = "PUT /collections/{collection_name}/points";
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(admin.get("/metrics").text().lines())
-                                    .contains(
-                                            "collection_points{id=\"counted\"} 7",
-                                            grpcSeries + "\"0\"} 1",
-                                            grpcSeries + "\"5\"} 1");
-                            JsonNode counted =
-                                    result(admin, "/telemetry?per_collection=true")
-                                            .at("/requests/rest/per_collection_responses/counted");
-                            assertThat(counted.path(upserts).at("/200/count").asInt(0))
-                                    .isEqualTo(2);
-                        });
+                .untilAsserted(() -> {
+                    assertThat(admin.get("/metrics").text().lines())
+                            .contains(
+                                    "collection_points{id=\"counted\"} 7",
+                                    grpcSeries + "\"0\"} 1",
+                                    grpcSeries + "\"5\"} 1");
+                    JsonNode counted =
+                            result(admin, "/telemetry?per_collection=true")
+                                    .at("/requests/rest/per_collection_responses/counted");
+                    assertThat(counted.path(upserts).at("/200/count").asInt(0)).isEqualTo(2);
+                });
         assertThat(admin.get("/metrics?per_collection=true").text())
                 .contains("collection=\"counted\"")
                 .doesNotContain("collection=\"none\"");
         assertThat(admin.get("/telemetry").text()).doesNotContain("counted");
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                result(admin, "/telemetry?details_level=3")
-                                                        .at("/collections/collections"))
-                                        .filteredOn(
-                                                collection ->
-                                                        collection
-                                                                .at("/id")
-                                                                .asString()
-                                                                .equals("counted"))
-                                        .extracting(
-                                                collection ->
-                                                        collection
-                                                                .at("/shards/0/local/num_points")
-                                                                .asInt(-1))
-                                        .containsExactly(7));
+                .untilAsserted(() ->
+                        assertThat(
+                                        result(admin, "/telemetry?details_level=3")
+                                                .at("/collections/collections"))
+                                .filteredOn(collection ->
+                                        collection.at("/id").asString().equals("counted"))
+                                .extracting(collection ->
+                                        collection.at("/shards/0/local/num_points").asInt(-1))
+                                .containsExactly(7));
     }
 
     @Test

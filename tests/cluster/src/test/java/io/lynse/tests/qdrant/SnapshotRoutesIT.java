@@ -383,19 +383,18 @@ class SnapshotRoutesIT {
             Api second = api(joined.qdrantRestPort());
             await().atMost(Server.TIMEOUT)
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () -> {
-                                for (EqualNode each : List.of(seed, joined)) {
-                                    assertThat(
-                                                    each.server()
-                                                            .context()
-                                                            .getBean(SnapshotPeers.class)
-                                                            .others())
-                                            .hasSize(1);
-                                }
-                                call(second, "DELETE /collections/own", "");
-                                fill(second, "own");
-                            });
+                    .untilAsserted(() -> {
+                        for (EqualNode each : List.of(seed, joined)) {
+                            assertThat(
+                                            each.server()
+                                                    .context()
+                                                    .getBean(SnapshotPeers.class)
+                                                    .others())
+                                    .hasSize(1);
+                        }
+                        call(second, "DELETE /collections/own", "");
+                        fill(second, "own");
+                    });
             addLargePoints(second, "own");
             alias(second, "own", "shop");
             List<JsonNode> original = contents(second, "own");

@@ -169,10 +169,9 @@ class StrictModeIT {
     private ApiResponse upsert(String name, int from, int to, String city) throws IOException {
         List<String> points =
                 IntStream.range(from, to)
-                        .mapToObj(
-                                id ->
-                                        "{'id': %d, 'vector': [1, 0], 'payload': {'city': '%s'}}"
-                                                .formatted(id, city))
+                        .mapToObj(id ->
+                                "{'id': %d, 'vector': [1, 0], 'payload': {'city': '%s'}}"
+                                        .formatted(id, city))
                         .toList();
         return send("PUT", name + "/points", "{'points': " + points + "}");
     }

@@ -188,10 +188,9 @@ class TextIndexesIT {
         for (String rest : List.of("}", ",'prefetch':{'filter':{'must':[{'has_id':[0,1,2]}]}}}")) {
             assertThat(call("POST", "/points/query", query + rest).get("points"))
                     .hasSize(3)
-                    .allSatisfy(
-                            point ->
-                                    assertThat(point.get("score").asDouble())
-                                            .isCloseTo(Math.log(2), within(1e-6)));
+                    .allSatisfy(point ->
+                            assertThat(point.get("score").asDouble())
+                                    .isCloseTo(Math.log(2), within(1e-6)));
         }
     }
 
@@ -238,10 +237,9 @@ class TextIndexesIT {
                 "PUT",
                 "/points",
                 IntStream.range(0, BODIES.size())
-                        .mapToObj(
-                                id ->
-                                        "{'id':%d,'vector':{},'payload':{'body':%s}}"
-                                                .formatted(id, BODIES.get(id)))
+                        .mapToObj(id ->
+                                "{'id':%d,'vector':{},'payload':{'body':%s}}"
+                                        .formatted(id, BODIES.get(id)))
                         .collect(Collectors.joining(",", "{'points':[", "]}")));
     }
 

@@ -111,10 +111,8 @@ class VectorRemovalIT {
 
             call(coordinator, "/cluster/reshard", ",'shards':1,'force':true").orFail("reshard");
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    qdrant("GET", "", "").at("/config/params/shard_number").asInt()
-                                            == 1);
+                    .until(() ->
+                            qdrant("GET", "", "").at("/config/params/shard_number").asInt() == 1);
             assertChanged(coordinator);
             call(coordinator, "/drop_collection", "").orFail("drop");
             call(coordinator, "/restore_collection", ",'snapshot_path':'s'").orFail("restore");
@@ -254,15 +252,14 @@ class VectorRemovalIT {
                     };
             var deadline = new Deadline(Server.TIMEOUT.toNanos(), removingClock);
 
-            assertThatThrownBy(
-                            () ->
-                                    backend.writes()
-                                            .change(
-                                                    NAME,
-                                                    update,
-                                                    null,
-                                                    RequestMemory.unbounded(),
-                                                    deadline))
+            assertThatThrownBy(() ->
+                            backend.writes()
+                                    .change(
+                                            NAME,
+                                            update,
+                                            null,
+                                            RequestMemory.unbounded(),
+                                            deadline))
                     .hasMessageContaining("removed");
         }
     }
@@ -338,11 +335,10 @@ class VectorRemovalIT {
         assertQueries();
         assertThat(storedVectors(server).valueStream())
                 .hasSize(POINTS - 1)
-                .allSatisfy(
-                        row -> {
-                            assertThat(row.propertyNames()).containsOnly("named", "no_vector");
-                            assertThat(row.required("named").propertyNames()).containsOnly("new");
-                        });
+                .allSatisfy(row -> {
+                    assertThat(row.propertyNames()).containsOnly("named", "no_vector");
+                    assertThat(row.required("named").propertyNames()).containsOnly("new");
+                });
     }
 
     private void assertQueries() throws IOException {
@@ -379,14 +375,13 @@ class VectorRemovalIT {
     private void awaitFreed(String node) {
         await().atMost(Server.TIMEOUT)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            try (Stream<Path> files =
-                                    Files.walk(directory.resolve(node + "/collections"))) {
-                                assertThat(files.mapToLong(file -> file.toFile().length()).sum())
-                                        .isBetween(POINTS * 16L, 4L * POINTS * DIMENSION);
-                            }
-                        });
+                .untilAsserted(() -> {
+                    try (Stream<Path> files =
+                            Files.walk(directory.resolve(node + "/collections"))) {
+                        assertThat(files.mapToLong(file -> file.toFile().length()).sum())
+                                .isBetween(POINTS * 16L, 4L * POINTS * DIMENSION);
+                    }
+                });
     }
 
     private static ContentChecksum checksum(Server node) {

@@ -112,12 +112,11 @@ class ReleasedClusterIT {
         String replica = Objects.requireNonNull(nodes.get("sg0-replica")).api().base();
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () -> {
-                            api.post("/cluster/switchover", Map.of("group", "sg0", "to", replica));
-                            assertThat(info(api).at("/shard_groups/0/primary").asString())
-                                    .isEqualTo(replica);
-                        });
+                .untilAsserted(() -> {
+                    api.post("/cluster/switchover", Map.of("group", "sg0", "to", replica));
+                    assertThat(info(api).at("/shard_groups/0/primary").asString())
+                            .isEqualTo(replica);
+                });
         awaitHealthy(fixture, api);
         assertSameResponses(fixture, api);
 
@@ -130,11 +129,10 @@ class ReleasedClusterIT {
         ReleasedNames.assertOffered("coordinator-routes.txt", ServerInterfaces.routes(coordinator));
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () ->
-                                ReleasedNames.assertOffered(
-                                        "coordinator-metrics.txt",
-                                        ServerInterfaces.metricNames(coordinator)));
+                .untilAsserted(() ->
+                        ReleasedNames.assertOffered(
+                                "coordinator-metrics.txt",
+                                ServerInterfaces.metricNames(coordinator)));
     }
 
     /**
@@ -151,13 +149,12 @@ class ReleasedClusterIT {
     private static void awaitHealthy(Fixture fixture, Api api) {
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () -> {
-                            JsonNode info = info(api);
-                            assertThat(info.get("cluster_id").asString())
-                                    .isEqualTo(fixture.expected().get("cluster_id").asString());
-                            assertThat(info.get("degraded_reasons").toString()).isEqualTo("[]");
-                        });
+                .untilAsserted(() -> {
+                    JsonNode info = info(api);
+                    assertThat(info.get("cluster_id").asString())
+                            .isEqualTo(fixture.expected().get("cluster_id").asString());
+                    assertThat(info.get("degraded_reasons").toString()).isEqualTo("[]");
+                });
     }
 
     private static JsonNode info(Api api) throws IOException {

@@ -134,12 +134,11 @@ class ReleasedEqualNodesIT {
 
     /** The balancer may move the primary back afterwards. */
     private static void switchOver(Api api, String group, String replica) {
-        eventually(
-                () -> {
-                    api.post("/cluster/switchover", Map.of("group", group, "to", replica));
-                    assertThat(api.clusterInfo().required("shard_groups").valueStream())
-                            .anyMatch(state -> state.path("primary").asString().equals(replica));
-                });
+        eventually(() -> {
+            api.post("/cluster/switchover", Map.of("group", group, "to", replica));
+            assertThat(api.clusterInfo().required("shard_groups").valueStream())
+                    .anyMatch(state -> state.path("primary").asString().equals(replica));
+        });
     }
 
     /** Starts the nodes concurrently, because a node's startup can wait for the metadata quorum. */
@@ -161,11 +160,10 @@ class ReleasedEqualNodesIT {
     private static <T> void inParallel(List<T> items, Consumer<T> action) {
         CompletableFuture<?>[] tasks =
                 items.stream()
-                        .map(
-                                item ->
-                                        CompletableFuture.runAsync(
-                                                () -> action.accept(item),
-                                                task -> Thread.ofPlatform().daemon().start(task)))
+                        .map(item ->
+                                CompletableFuture.runAsync(
+                                        () -> action.accept(item),
+                                        task -> Thread.ofPlatform().daemon().start(task)))
                         .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(tasks)
                 .orTimeout(Server.TIMEOUT.toSeconds(), TimeUnit.SECONDS)

@@ -86,11 +86,10 @@ class ReleasedFinalizedClusterIT {
 
     private static void awaitPrimaries(Server node, int groups) {
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(node.api().clusterInfo().findValuesAsString("leads"))
-                                        .hasSize(groups)
-                                        .containsOnly("true"));
+                .untilAsserted(() ->
+                        assertThat(node.api().clusterInfo().findValuesAsString("leads"))
+                                .hasSize(groups)
+                                .containsOnly("true"));
     }
 
     private static void assertCached(Path cache, JsonNode expected) throws IOException {

@@ -57,14 +57,13 @@ class ReleasedInterfacesTest {
     @BeforeAll
     static void findClasses() {
         var scanner = new ClassPathScanningCandidateComponentProvider(false);
-        scanner.addIncludeFilter(
-                (type, _) ->
-                        type.getAnnotationMetadata().hasAnnotation(Command.class.getName())
-                                || type.getAnnotationMetadata()
-                                        .hasAnnotation(ConfigurationProperties.class.getName())
-                                || GeneratedMessage.class
-                                        .getName()
-                                        .equals(type.getClassMetadata().getSuperClassName()));
+        scanner.addIncludeFilter((type, _) ->
+                type.getAnnotationMetadata().hasAnnotation(Command.class.getName())
+                        || type.getAnnotationMetadata()
+                                .hasAnnotation(ConfigurationProperties.class.getName())
+                        || GeneratedMessage.class
+                                .getName()
+                                .equals(type.getClassMetadata().getSuperClassName()));
         classes =
                 scanner.findCandidateComponents("io.lynse").stream()
                         .map(found -> Objects.requireNonNull(found.getBeanClassName()))
@@ -202,14 +201,13 @@ class ReleasedInterfacesTest {
             Path directory, Map<String, String> values, Map<String, String> variables)
             throws IOException {
         ObjectNode document = Api.JSON.createObjectNode();
-        values.forEach(
-                (key, value) -> {
-                    JsonPointer path = JsonPointer.compile("/" + key.replace('.', '/'));
-                    document.withObject(path.head())
-                            .set(
-                                    path.last().getMatchingProperty(),
-                                    Api.JSON.valueToTree(new Yaml().load(value)));
-                });
+        values.forEach((key, value) -> {
+            JsonPointer path = JsonPointer.compile("/" + key.replace('.', '/'));
+            document.withObject(path.head())
+                    .set(
+                            path.last().getMatchingProperty(),
+                            Api.JSON.valueToTree(new Yaml().load(value)));
+        });
         Path file = Files.writeString(directory.resolve("config.yaml"), document.toString());
         try {
             return NodeConfig.read(file, List.of(), variables, directory);
@@ -264,20 +262,15 @@ class ReleasedInterfacesTest {
         for (FileDescriptor file : files) {
             file.getServices().stream()
                     .flatMap(service -> service.getMethods().stream())
-                    .forEach(
-                            method ->
-                                    lines.add(
-                                            "rpc %s(%s%s) returns (%s%s)"
-                                                    .formatted(
-                                                            method.getFullName(),
-                                                            method.isClientStreaming()
-                                                                    ? "stream "
-                                                                    : "",
-                                                            method.getInputType().getName(),
-                                                            method.isServerStreaming()
-                                                                    ? "stream "
-                                                                    : "",
-                                                            method.getOutputType().getName())));
+                    .forEach(method ->
+                            lines.add(
+                                    "rpc %s(%s%s) returns (%s%s)"
+                                            .formatted(
+                                                    method.getFullName(),
+                                                    method.isClientStreaming() ? "stream " : "",
+                                                    method.getInputType().getName(),
+                                                    method.isServerStreaming() ? "stream " : "",
+                                                    method.getOutputType().getName())));
             file.getMessageTypes().forEach(message -> addMessage(message, lines));
             file.getEnumTypes().forEach(type -> addEnum(type, lines));
         }
@@ -308,10 +301,8 @@ class ReleasedInterfacesTest {
 
     private static void addEnum(EnumDescriptor type, List<String> lines) {
         type.getValues()
-                .forEach(
-                        value ->
-                                lines.add(
-                                        "enum " + value.getFullName() + " = " + value.getNumber()));
+                .forEach(value ->
+                        lines.add("enum " + value.getFullName() + " = " + value.getNumber()));
     }
 
     /** Returns the top-level commands whose name starts with the prefix. */

@@ -91,13 +91,11 @@ class ReleasedLogSettingsIT {
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            assertThat(settings(node).path("retention"))
-                                    .isEqualTo(expected.required("retention").required(state));
-                            assertThat(eventCount(node))
-                                    .isEqualTo(expected.required("events").asLong());
-                        });
+                .untilAsserted(() -> {
+                    assertThat(settings(node).path("retention"))
+                            .isEqualTo(expected.required("retention").required(state));
+                    assertThat(eventCount(node)).isEqualTo(expected.required("events").asLong());
+                });
     }
 
     private static JsonNode settings(Server node) throws IOException {

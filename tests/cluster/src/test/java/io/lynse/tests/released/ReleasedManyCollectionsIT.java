@@ -83,10 +83,9 @@ class ReleasedManyCollectionsIT {
                                 RequestBodies.merge(store, properties))) {
             await().atMost(Server.TIMEOUT).until(() -> LynseProcess.isReady(node.api()));
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(node.api().clusterInfo().findValuesAsString("leads"))
-                                            .containsExactly("true"));
+                    .untilAsserted(() ->
+                            assertThat(node.api().clusterInfo().findValuesAsString("leads"))
+                                    .containsExactly("true"));
             fixture.assertSameResponses(node.api(), _ -> true);
         }
     }

@@ -94,20 +94,18 @@ class ReleasedReshardingIT {
     private static void awaitGracePeriodOf(Api api, String... collections) {
         await().atMost(Server.TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () -> {
-                            JsonNode list =
-                                    api.get("/cluster/reshard")
-                                            .orFail("/cluster/reshard")
-                                            .params()
-                                            .required("reshardings");
-                            assertThat(list.findValuesAsString("collection_name"))
-                                    .containsExactlyInAnyOrder(collections);
-                            assertThat(list.findValuesAsString("stage"))
-                                    .allMatch("grace_period"::equals);
-                            assertThat(api.clusterInfo().findValuesAsString("leads"))
-                                    .containsExactly("true", "true");
-                        });
+                .untilAsserted(() -> {
+                    JsonNode list =
+                            api.get("/cluster/reshard")
+                                    .orFail("/cluster/reshard")
+                                    .params()
+                                    .required("reshardings");
+                    assertThat(list.findValuesAsString("collection_name"))
+                            .containsExactlyInAnyOrder(collections);
+                    assertThat(list.findValuesAsString("stage")).allMatch("grace_period"::equals);
+                    assertThat(api.clusterInfo().findValuesAsString("leads"))
+                            .containsExactly("true", "true");
+                });
     }
 
     private static void assertAcceptsWrites(Api api, String name) throws IOException {

@@ -93,12 +93,11 @@ class CheckpointRebuildIT {
     private void trimLogPastReplica() {
         Lsn reached = primary.engine().lastLsn();
         await().atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            write();
-                            primary.engine().checkpoint();
-                            return primary.engine().log().firstLsn().compareTo(reached.next()) > 0;
-                        });
+                .until(() -> {
+                    write();
+                    primary.engine().checkpoint();
+                    return primary.engine().log().firstLsn().compareTo(reached.next()) > 0;
+                });
     }
 
     private void assertRebuilt() {
@@ -120,10 +119,9 @@ class CheckpointRebuildIT {
         assertThat(group.state(replica)).isEqualTo(ReplicaState.STALE);
         var stopWriting = new AtomicBoolean();
         CompletableFuture<Void> writing =
-                CompletableFuture.runAsync(
-                        () -> {
-                            while (!stopWriting.get()) write(1);
-                        });
+                CompletableFuture.runAsync(() -> {
+                    while (!stopWriting.get()) write(1);
+                });
         replica.start();
         group.sendAssignment();
         ReplicationIT.awaitAllInSync(group);
@@ -159,10 +157,9 @@ class CheckpointRebuildIT {
         replica.start();
         group.sendAssignment();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                replica.catchUp().phase() == Phase.FETCHING
-                                        && replica.catchUp().bytesDone() > 0);
+                .until(() ->
+                        replica.catchUp().phase() == Phase.FETCHING
+                                && replica.catchUp().bytesDone() > 0);
         replica.stop();
         assertThat(replica.directory().resolve("incoming")).isNotEmptyDirectory();
         write();
@@ -180,13 +177,9 @@ class CheckpointRebuildIT {
         assertThat(replica.engine().health().unavailableCollections()).isNotEmpty();
         group.sendAssignment();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                replica.engine().quarantine() == null
-                                        && replica.engine()
-                                                .health()
-                                                .unavailableCollections()
-                                                .isEmpty());
+                .until(() ->
+                        replica.engine().quarantine() == null
+                                && replica.engine().health().unavailableCollections().isEmpty());
         assertRebuilt();
     }
 

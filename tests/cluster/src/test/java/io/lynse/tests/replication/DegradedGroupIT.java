@@ -113,10 +113,8 @@ class DegradedGroupIT {
         api = coordinator.api();
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                api.post("/required_collection", rows(Map.of("dim", 2))).status()
-                                        == 200);
+                .until(() ->
+                        api.post("/required_collection", rows(Map.of("dim", 2))).status() == 200);
     }
 
     private RealNode node(int port) {
@@ -161,13 +159,10 @@ class DegradedGroupIT {
 
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                api.post(
-                                                        "/cluster/rebuild",
-                                                        Map.of("group", "sg0", "uri", replica.uri))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        api.post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri))
+                                        .status()
+                                == 200);
         await().atMost(TIMEOUT).until(() -> divergenceMetric() == 0);
         awaitInSync();
         assertThat(DivergenceIT.lastVector(replica)).isEqualTo(DivergenceIT.lastVector(primary));
@@ -191,10 +186,8 @@ class DegradedGroupIT {
         restartReplica(ApiKeys.of(KEY));
         awaitInSync();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                StatusProblems.messages(info(), ProblemCode.PEER_UNREACHABLE)
-                                        .isEmpty());
+                .until(() ->
+                        StatusProblems.messages(info(), ProblemCode.PEER_UNREACHABLE).isEmpty());
     }
 
     /**

@@ -128,11 +128,10 @@ class DivergenceIT {
         var last = new AtomicReference<>(Lsn.NONE);
         await().during(Duration.ofSeconds(4))
                 .atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            Lsn now = primary.engine().lastLsn();
-                            return now.equals(last.getAndSet(now));
-                        });
+                .until(() -> {
+                    Lsn now = primary.engine().lastLsn();
+                    return now.equals(last.getAndSet(now));
+                });
     }
 
     /**

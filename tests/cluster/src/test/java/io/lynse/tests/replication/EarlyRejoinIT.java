@@ -66,10 +66,8 @@ class EarlyRejoinIT {
             assertThatThrownBy(restart::run).hasRootCauseMessage("no web server");
 
             assertThat(served).isTrue();
-            assertThatThrownBy(
-                            () ->
-                                    new Socket(InetAddress.getLoopbackAddress(), GrpcPort.of(port))
-                                            .close())
+            assertThatThrownBy(() ->
+                            new Socket(InetAddress.getLoopbackAddress(), GrpcPort.of(port)).close())
                     .as("the failed start closes the gRPC port")
                     .isInstanceOf(ConnectException.class);
         }
@@ -78,16 +76,11 @@ class EarlyRejoinIT {
     private static void awaitWrite(Server coordinator, String database) {
         await().atMost(Server.TIMEOUT)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                coordinator
-                                        .api()
-                                        .call(
-                                                "/create_database",
-                                                Map.of(
-                                                        "database_name",
-                                                        database,
-                                                        "drop_if_exists",
-                                                        true)));
+                .untilAsserted(() ->
+                        coordinator
+                                .api()
+                                .call(
+                                        "/create_database",
+                                        Map.of("database_name", database, "drop_if_exists", true)));
     }
 }

@@ -279,10 +279,8 @@ class GroupGenerationsIT {
                                                 SOURCE.id(), Ids.of(1), true, request()),
                                         deadline()))
                 .isEqualTo(new EntryOutcome.Rejected<>(new LynseError.Sealed(SOURCE.id())));
-        TARGETS.forEach(
-                part ->
-                        calls.setAccess(
-                                part, new CollectionAccess(Mode.OPEN, VERSION + 1), deadline()));
+        TARGETS.forEach(part ->
+                calls.setAccess(part, new CollectionAccess(Mode.OPEN, VERSION + 1), deadline()));
         assertFails(LynseError.Conflict.class, () -> copy(KeyKind.ROWS, List.of(RowId.of(1))));
         assertFails(
                 LynseError.Conflict.class,

@@ -67,12 +67,11 @@ final class ManualCluster implements AutoCloseable {
     private final List<GroupCalls> calls = new ArrayList<>();
     private final ShardClients direct = ShardClients.overNetwork(null, Tls.NONE);
     private final ShardClients scripted =
-            ShardClients.overChannels(
-                    node ->
-                            ManagedChannelBuilder.forAddress(node.host(), node.grpcPort())
-                                    .usePlaintext()
-                                    .intercept(writes)
-                                    .build());
+            ShardClients.overChannels(node ->
+                    ManagedChannelBuilder.forAddress(node.host(), node.grpcPort())
+                            .usePlaintext()
+                            .intercept(writes)
+                            .build());
 
     record Coordinator(InMemoryClusterMetadata metadata, GroupCalls groups, Backend backend) {}
 

@@ -56,10 +56,8 @@ final class ManualResharding {
         GenerationPart.of(source)
                 .forEach(part -> calls.create(part, collection(), access(Mode.OPEN), deadline()));
         GenerationPart.of(target)
-                .forEach(
-                        part ->
-                                calls.create(
-                                        part, collection(), access(Mode.RECEIVING), deadline()));
+                .forEach(part ->
+                        calls.create(part, collection(), access(Mode.RECEIVING), deadline()));
     }
 
     void seal() {
@@ -74,13 +72,11 @@ final class ManualResharding {
             List<RowId> keys =
                     Stream.of(source, target)
                             .flatMap(generation -> GenerationPart.of(generation).stream())
-                            .flatMap(
-                                    part ->
-                                            calls
-                                                    .listHashes(
-                                                            part, kind, null, KEYS_MAX, deadline())
-                                                    .entries()
-                                                    .stream())
+                            .flatMap(part ->
+                                    calls
+                                            .listHashes(part, kind, null, KEYS_MAX, deadline())
+                                            .entries()
+                                            .stream())
                             .map(KeyHashes.Entry::key)
                             .distinct()
                             .toList();

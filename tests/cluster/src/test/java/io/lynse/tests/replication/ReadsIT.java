@@ -78,11 +78,8 @@ class ReadsIT {
     @Test
     void replicaRejectsStrongReads() {
         RealGroup group = startGroup(2);
-        assertThatThrownBy(
-                        () ->
-                                group.nodes
-                                        .getLast()
-                                        .awaitReadable(group.fence(), Consistency.STRONG))
+        assertThatThrownBy(() ->
+                        group.nodes.getLast().awaitReadable(group.fence(), Consistency.STRONG))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         rejected ->

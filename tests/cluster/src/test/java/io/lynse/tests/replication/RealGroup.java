@@ -62,11 +62,10 @@ final class RealGroup implements AutoCloseable {
         List<ReplicaImage> replicas =
                 ports.stream()
                         .skip(1)
-                        .map(
-                                port ->
-                                        new ReplicaImage(
-                                                new MemberImage("http://127.0.0.1:" + port, null),
-                                                ReplicaState.STALE))
+                        .map(port ->
+                                new ReplicaImage(
+                                        new MemberImage("http://127.0.0.1:" + port, null),
+                                        ReplicaState.STALE))
                         .toList();
         metadata =
                 new InMemoryGroupMetadata(
@@ -119,10 +118,8 @@ final class RealGroup implements AutoCloseable {
                 group.version(),
                 member(group.primary()),
                 group.replicas().stream()
-                        .map(
-                                replica ->
-                                        new GroupView.Replica(
-                                                member(replica.member()), replica.state()))
+                        .map(replica ->
+                                new GroupView.Replica(member(replica.member()), replica.state()))
                         .toList(),
                 "",
                 List.of("http://in-memory:1"),

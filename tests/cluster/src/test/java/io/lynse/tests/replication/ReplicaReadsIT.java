@@ -63,15 +63,14 @@ class ReplicaReadsIT {
         replica = startNode(directory, "b");
         eventually()
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                send(
-                                                qdrant(primary),
-                                                "PUT",
-                                                "/collections/points",
-                                                "{\"vectors\": {\"size\": 2, \"distance\":"
-                                                        + " \"Euclid\"}}")
-                                        .orFail("create"));
+                .untilAsserted(() ->
+                        send(
+                                        qdrant(primary),
+                                        "PUT",
+                                        "/collections/points",
+                                        "{\"vectors\": {\"size\": 2, \"distance\":"
+                                                + " \"Euclid\"}}")
+                                .orFail("create"));
         writePoint();
         writeEvent();
         eventually().ignoreExceptions().until(() -> replicaReads(replica, this::countPoints) > 0);
@@ -153,10 +152,9 @@ class ReplicaReadsIT {
         awaitServedByReplica(() -> api.get(loki).orFail(loki));
         assertServedByPrimary(
                 () -> api.send("GET", loki, Map.of(HEADER, "primary"), new byte[0]).orFail(loki));
-        assertServedByPrimary(
-                () ->
-                        api.post("/api/v1/query", Map.of("q", "from main", "read_from", "primary"))
-                                .orFail("query"));
+        assertServedByPrimary(() ->
+                api.post("/api/v1/query", Map.of("q", "from main", "read_from", "primary"))
+                        .orFail("query"));
     }
 
     @Test
@@ -202,11 +200,10 @@ class ReplicaReadsIT {
     @Test
     void aNodePrefersItsOwnMember() {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            for (int i = 0; i < 20; i++)
-                                assertThat(replicaReads(replica, this::countPoints)).isOne();
-                        });
+                .untilAsserted(() -> {
+                    for (int i = 0; i < 20; i++)
+                        assertThat(replicaReads(replica, this::countPoints)).isOne();
+                });
     }
 
     @Test
@@ -308,11 +305,10 @@ class ReplicaReadsIT {
     /** Repeats the request, so that it cannot miss the replica by chance. */
     private void assertServedByPrimary(Callable<?> request) {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            for (int i = 0; i < 10; i++)
-                                assertThat(replicaReads(replica, request)).isZero();
-                        });
+                .untilAsserted(() -> {
+                    for (int i = 0; i < 10; i++)
+                        assertThat(replicaReads(replica, request)).isZero();
+                });
     }
 
     private static ApiResponse send(Api api, String method, String path, String body)

@@ -77,12 +77,8 @@ class ReplicationIT {
         CompletableFuture<ApplyResult> write = group.add(primary, 1);
         CompletableFuture<ReplicaState> stateAtAck = write.thenApply(_ -> group.state(replica));
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                primary.engine()
-                                        .log()
-                                        .durableLsn()
-                                        .equals(primary.engine().lastLsn()));
+                .until(() ->
+                        primary.engine().log().durableLsn().equals(primary.engine().lastLsn()));
         await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> !write.isDone());
         assertThat(primary.ids(RealGroup.COLLECTION))
                 .as("an uncommitted write is not visible")
@@ -402,11 +398,9 @@ class ReplicationIT {
 
     static void awaitAllInSync(RealGroup group) {
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                group.image().replicas().stream()
-                                        .allMatch(
-                                                replica -> replica.state() == ReplicaState.ACTIVE));
+                .until(() ->
+                        group.image().replicas().stream()
+                                .allMatch(replica -> replica.state() == ReplicaState.ACTIVE));
         group.sendAssignment();
     }
 
@@ -420,10 +414,8 @@ class ReplicationIT {
                         .max(Lsn::compareTo)
                         .orElseThrow();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                group.nodes.stream()
-                                        .allMatch(node -> RealGroup.hasApplied(node, last)));
+                .until(() ->
+                        group.nodes.stream().allMatch(node -> RealGroup.hasApplied(node, last)));
         List<String> expected = group.nodes.getFirst().ids(RealGroup.COLLECTION);
         assertThat(expected).hasSize(rows);
         for (RealNode node : group.nodes) {

@@ -78,26 +78,23 @@ class RetryWindowIT {
             String first = createAndWrite(api);
             MemberDriver primary = a.context().getBean(MemberDriver.class);
             var fence = Objects.requireNonNull(primary.servingFence());
-            writeWithoutKeys(
-                    entry ->
-                            primary.write(
-                                    fence,
-                                    entry,
-                                    RequestMemory.unbounded(),
-                                    Deadline.after(Server.TIMEOUT)));
+            writeWithoutKeys(entry ->
+                    primary.write(
+                            fence,
+                            entry,
+                            RequestMemory.unbounded(),
+                            Deadline.after(Server.TIMEOUT)));
             assertRetriesChangeNothing(api, first);
 
             Map<String, String> replica = Map.of("group", "sg0", "uri", b.api().base());
             api.callWithRetry("/cluster/add-replica", replica);
             MemberDriver successor = b.context().getBean(MemberDriver.class);
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () -> {
-                                // The request is refused until the replica is in sync.
-                                ApiResponse _ =
-                                        api.post("/cluster/switchover", Map.of("group", "sg0"));
-                                return successor.servingFence() != null;
-                            });
+                    .until(() -> {
+                        // The request is refused until the replica is in sync.
+                        ApiResponse _ = api.post("/cluster/switchover", Map.of("group", "sg0"));
+                        return successor.servingFence() != null;
+                    });
             assertRetriesChangeNothing(api, first);
         }
     }

@@ -126,12 +126,10 @@ final class ScriptedWrites implements ClientInterceptor {
         }
 
         private void respond(@Nullable WriteReply reply) {
-            callbacks.execute(
-                    () -> {
-                        if (reply != null) listener.onMessage(reply);
-                        listener.onClose(
-                                reply == null ? Status.UNAVAILABLE : Status.OK, new Metadata());
-                    });
+            callbacks.execute(() -> {
+                if (reply != null) listener.onMessage(reply);
+                listener.onClose(reply == null ? Status.UNAVAILABLE : Status.OK, new Metadata());
+            });
         }
 
         private WriteReply send() {

@@ -80,22 +80,20 @@ class ClusterRestoreIT {
             assertThat(restoreGroup(api, "sg0").error()).contains("accept_data_loss");
             startNode(0, "wiped", Map.of());
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    api.clusterInfo()
-                                            .path("degraded_reasons")
-                                            .toString()
-                                            .contains("lynse cluster restore-group sg0"));
+                    .until(() ->
+                            api.clusterInfo()
+                                    .path("degraded_reasons")
+                                    .toString()
+                                    .contains("lynse cluster restore-group sg0"));
             // The advice also appears before the coordinator has probed the wiped node.
             await().atMost(Server.TIMEOUT)
                     .untilAsserted(() -> restoreGroup(api, "sg0").orFail("restore-group"));
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    api.call("/cluster/restore-status", Map.of("group", "sg0"))
-                                            .path("phase")
-                                            .asString()
-                                            .equals("restored"));
+                    .until(() ->
+                            api.call("/cluster/restore-status", Map.of("group", "sg0"))
+                                    .path("phase")
+                                    .asString()
+                                    .equals("restored"));
             assertThat(data.answers()).isEqualTo(expected);
             data.assertAcceptsWrites("after_group");
             data.upload();
@@ -166,12 +164,11 @@ class ClusterRestoreIT {
             add(api, "new");
             Instant written = Instant.now();
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () -> {
-                                // Only a write starts an upload with a later time.
-                                add(api, "later" + System.nanoTime());
-                                return storeHasReshardingAndWritesOfSg1(written);
-                            });
+                    .until(() -> {
+                        // Only a write starts an upload with a later time.
+                        add(api, "later" + System.nanoTime());
+                        return storeHasReshardingAndWritesOfSg1(written);
+                    });
         }
         stopNodes();
 
@@ -205,11 +202,10 @@ class ClusterRestoreIT {
             FileSystemUtils.copyRecursively(uploads, earlier);
             widen(api);
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    !api.call("/cluster/reshard/finish", NARROW)
-                                            .path("changed")
-                                            .asBoolean());
+                    .until(() ->
+                            !api.call("/cluster/reshard/finish", NARROW)
+                                    .path("changed")
+                                    .asBoolean());
             new SampleData(api).upload();
         }
         stopNodes();
@@ -326,13 +322,12 @@ class ClusterRestoreIT {
     private static void widen(Api api) {
         var widened = RequestBodies.merge(NARROW, Map.of("shards", 2, "force", true));
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                api.call("/cluster/reshard", widened)
-                                                        .path("switched")
-                                                        .asBoolean())
-                                        .isTrue());
+                .untilAsserted(() ->
+                        assertThat(
+                                        api.call("/cluster/reshard", widened)
+                                                .path("switched")
+                                                .asBoolean())
+                                .isTrue());
     }
 
     private static List<String> ids(String kind) {
@@ -374,12 +369,11 @@ class ClusterRestoreIT {
 
     private static void awaitRefusal(Api api, String command, Map<String, ?> body, int status) {
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            ApiResponse refusal = api.post("/cluster/" + command, body);
-                            assertThat(refusal.error()).contains("db/narrow", "accept_data_loss");
-                            assertThat(refusal.status()).isEqualTo(status);
-                        });
+                .untilAsserted(() -> {
+                    ApiResponse refusal = api.post("/cluster/" + command, body);
+                    assertThat(refusal.error()).contains("db/narrow", "accept_data_loss");
+                    assertThat(refusal.status()).isEqualTo(status);
+                });
     }
 
     private void stopNode(int node) {

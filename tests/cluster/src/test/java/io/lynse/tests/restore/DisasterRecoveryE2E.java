@@ -68,13 +68,12 @@ class DisasterRecoveryE2E {
             }
             cluster.nodes().forEach(Node::awaitReady);
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () ->
-                                    data.api()
-                                            .clusterInfo()
-                                            .path("degraded_reasons")
-                                            .toString()
-                                            .contains("lynse cluster restore-group g01"));
+                    .until(() ->
+                            data.api()
+                                    .clusterInfo()
+                                    .path("degraded_reasons")
+                                    .toString()
+                                    .contains("lynse cluster restore-group g01"));
             await().atMost(Server.TIMEOUT)
                     .until(() -> data.api().clusterInfo().at("/shard_groups/0/leads").asBoolean());
             List<String> command =

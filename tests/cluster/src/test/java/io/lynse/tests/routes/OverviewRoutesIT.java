@@ -70,10 +70,9 @@ class OverviewRoutesIT {
             api.get("/api/v1/query?q=one").orFail("query");
 
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertHasMemoryPlan(
-                                            data(api, "/api/v1/cluster/status").at("/nodes/1")));
+                    .untilAsserted(() ->
+                            assertHasMemoryPlan(
+                                    data(api, "/api/v1/cluster/status").at("/nodes/1")));
             assertHasMemoryPlan(api.get("/coordinator_status").params());
             nodes.stop(1);
 
@@ -97,10 +96,8 @@ class OverviewRoutesIT {
     void anEqualNodeReportsItsMemoryPlan(SharedLayouts layouts) throws IOException {
         Api api = layouts.equalNode().api();
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertHasMemoryPlan(
-                                        data(api, "/api/v1/cluster/status").at("/nodes/0")));
+                .untilAsserted(() ->
+                        assertHasMemoryPlan(data(api, "/api/v1/cluster/status").at("/nodes/0")));
     }
 
     private Server coordinator(ShardNodes nodes) throws IOException {
@@ -202,18 +199,14 @@ class OverviewRoutesIT {
         assertThat(data(api, "/api/v1/indexes").at("/indexes/0/stored_bytes").asLong())
                 .isBetween(15_000L, 80_000L);
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(api.get("/metrics").text())
-                                        .containsPattern(
-                                                "lynse_usage_collection_bytes\\{collection=\"kb23\",database=\"teams\"}"
-                                                    + " \\d{6}")
-                                        .containsPattern(
-                                                "lynse_usage_stream_bytes\\{stream=\"sized\"}"
-                                                        + " \\d{5}")
-                                        .contains(
-                                                "lynse_usage_stream_bytes{stream=\"(other)\"}"
-                                                        + " 0.0"));
+                .untilAsserted(() ->
+                        assertThat(api.get("/metrics").text())
+                                .containsPattern(
+                                        "lynse_usage_collection_bytes\\{collection=\"kb23\",database=\"teams\"}"
+                                            + " \\d{6}")
+                                .containsPattern(
+                                        "lynse_usage_stream_bytes\\{stream=\"sized\"}" + " \\d{5}")
+                                .contains("lynse_usage_stream_bytes{stream=\"(other)\"}" + " 0.0"));
     }
 
     private static List<String> names(Api api, String query) throws IOException {
@@ -247,11 +240,10 @@ class OverviewRoutesIT {
         return data(api, "/api/v1/cluster/events" + query)
                 .required("events")
                 .valueStream()
-                .map(
-                        event ->
-                                event.required("type").asString()
-                                        + " "
-                                        + event.required("node").asString(""))
+                .map(event ->
+                        event.required("type").asString()
+                                + " "
+                                + event.required("node").asString(""))
                 .toList();
     }
 

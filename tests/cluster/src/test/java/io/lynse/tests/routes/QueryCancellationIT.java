@@ -111,13 +111,8 @@ class QueryCancellationIT {
         double queryBytes() {
             MeterRegistry meters = server().context().getBean(MeterRegistry.class);
             return Stream.of("read_requests", "coordinator_queries", "shard_queries")
-                    .flatMap(
-                            share ->
-                                    meters
-                                            .get("lynse.memory.share")
-                                            .tag("share", share)
-                                            .gauges()
-                                            .stream())
+                    .flatMap(share ->
+                            meters.get("lynse.memory.share").tag("share", share).gauges().stream())
                     .mapToDouble(Gauge::value)
                     .sum();
         }
@@ -140,11 +135,10 @@ class QueryCancellationIT {
         a = new Node(b.node().join(directory, "a", keys));
         eventually()
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                assertThat(data(b, "/api/v1/cluster/status").path("nodes"))
-                                        .extracting(node -> node.path("primaries").asInt())
-                                        .containsExactly(1, 1));
+                .untilAsserted(() ->
+                        assertThat(data(b, "/api/v1/cluster/status").path("nodes"))
+                                .extracting(node -> node.path("primaries").asInt())
+                                .containsExactly(1, 1));
         storeEvents();
         storeRows();
         storePoints();
@@ -284,23 +278,18 @@ class QueryCancellationIT {
 
         eventually().until(() -> data(b, QUERIES).required("unreachable_nodes").isEmpty());
         eventually()
-                .until(
-                        () ->
-                                b.admin()
-                                        .coordinatorStatus()
-                                        .required("other_coordinators")
-                                        .isEmpty());
+                .until(() ->
+                        b.admin().coordinatorStatus().required("other_coordinators").isEmpty());
     }
 
     /** Waits until node B lists the query and the shards compute, and returns the query's id. */
     private String awaitWork(Kind kind, Future<String> response) {
         JsonNode query =
                 eventually()
-                        .failFast(
-                                () -> {
-                                    if (response.isDone())
-                                        throw new AssertionError("ended: " + response.get());
-                                })
+                        .failFast(() -> {
+                            if (response.isDone())
+                                throw new AssertionError("ended: " + response.get());
+                        })
                         .until(
                                 () -> data(b, QUERIES).at("/queries/0"),
                                 listed -> listed.has("query") && shardThreads().size() >= 2);
@@ -312,13 +301,11 @@ class QueryCancellationIT {
 
     private void awaitIdle() {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            assertThat(data(b, QUERIES).path("queries")).isEmpty();
-                            assertThat(busyThreads("io.lynse.query.", "io.lynse.engine."))
-                                    .isEmpty();
-                            assertThat(b.queryBytes()).isZero();
-                        });
+                .untilAsserted(() -> {
+                    assertThat(data(b, QUERIES).path("queries")).isEmpty();
+                    assertThat(busyThreads("io.lynse.query.", "io.lynse.engine.")).isEmpty();
+                    assertThat(b.queryBytes()).isZero();
+                });
     }
 
     private static List<String> shardThreads() {
@@ -329,13 +316,12 @@ class QueryCancellationIT {
     private static List<String> busyThreads(String... packages) {
         var names = new ArrayList<String>();
         Thread.getAllStackTraces()
-                .forEach(
-                        (thread, stack) -> {
-                            String frames = Arrays.toString(stack);
-                            if (thread.getName().matches("lynse-(query|compute)-\\d+")
-                                    && Stream.of(packages).anyMatch(frames::contains))
-                                names.add(thread.getName() + " " + frames);
-                        });
+                .forEach((thread, stack) -> {
+                    String frames = Arrays.toString(stack);
+                    if (thread.getName().matches("lynse-(query|compute)-\\d+")
+                            && Stream.of(packages).anyMatch(frames::contains))
+                        names.add(thread.getName() + " " + frames);
+                });
         return names;
     }
 

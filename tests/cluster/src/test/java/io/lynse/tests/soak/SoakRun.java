@@ -123,13 +123,11 @@ class SoakRun {
             var ended = new ExecutorCompletionService<Task>(threads);
             List<Future<Task>> results =
                     tasks.stream()
-                            .map(
-                                    task ->
-                                            ended.submit(
-                                                    () -> {
-                                                        task.run();
-                                                        return task;
-                                                    }))
+                            .map(task ->
+                                    ended.submit(() -> {
+                                        task.run();
+                                        return task;
+                                    }))
                             .toList();
             try {
                 Future<Task> failed = ended.poll(settings.duration().toSeconds(), TimeUnit.SECONDS);
@@ -191,11 +189,10 @@ class SoakRun {
                 .atMost(settings.retention().plus(RetryingClient.TIMEOUT))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(15))
-                .until(
-                        () -> {
-                            workload.verify();
-                            return !workload.hasOverdueData();
-                        });
+                .until(() -> {
+                    workload.verify();
+                    return !workload.hasOverdueData();
+                });
     }
 
     /** Waits, and returns whether the run continues. */

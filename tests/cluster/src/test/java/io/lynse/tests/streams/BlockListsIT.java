@@ -65,11 +65,10 @@ class BlockListsIT {
                 after.files().stream()
                         .filter(file -> !before.files().contains(file))
                         .map(ManifestFile::file)
-                        .filter(
-                                file ->
-                                        file.isBlockList()
-                                                || (StreamSalvage.isStreamFile(file.path())
-                                                        && !StreamSalvage.isSegment(file.path())))
+                        .filter(file ->
+                                file.isBlockList()
+                                        || (StreamSalvage.isStreamFile(file.path())
+                                                && !StreamSalvage.isSegment(file.path())))
                         .mapToLong(CheckpointFileInfo::bytes)
                         .sum();
         assertThat(after.lsn()).isGreaterThan(before.lsn());

@@ -135,10 +135,8 @@ class ClusterStreamsIT {
         events.sendLines(List.of("n=%d host=web-%d a=1".formatted(n, n)), null).orFail("ingest");
 
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(events.stored())
-                                        .isEqualTo(NumberedEvents.numbers(30, 40)));
+                .untilAsserted(() ->
+                        assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(30, 40)));
         leader.api()
                 .callWithRetry(
                         "/cluster/set-retention",
@@ -207,10 +205,8 @@ class ClusterStreamsIT {
         }
 
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(events.stored())
-                                        .isEqualTo(NumberedEvents.numbers(0, keys)));
+                .untilAsserted(() ->
+                        assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, keys)));
     }
 
     @Test

@@ -57,15 +57,12 @@ class DeletedEventsClusterIT {
                 List.of(NumberedEvents.numbers(0, 1000), NumberedEvents.numbers(1000, 1020))) {
             events.sendLines(
                             numbers.stream()
-                                    .map(
-                                            n ->
-                                                    "n=%d host=web-%d%s"
-                                                            .formatted(
-                                                                    n,
-                                                                    n % 17,
-                                                                    n % 10 == 0
-                                                                            ? " token=" + SECRET
-                                                                            : ""))
+                                    .map(n ->
+                                            "n=%d host=web-%d%s"
+                                                    .formatted(
+                                                            n,
+                                                            n % 17,
+                                                            n % 10 == 0 ? " token=" + SECRET : ""))
                                     .toList(),
                             null)
                     .orFail("ingest");

@@ -45,10 +45,9 @@ class NodeReportIT {
     private static void awaitReportOfB(EqualNode node, Predicate<SettingsReport> expected) {
         LogSettingsService settings = node.server().context().getBean(LogSettingsService.class);
         await().atMost(Server.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(settings.status().survey().reports())
-                                        .filteredOn(report -> report.node().equals("b"))
-                                        .anyMatch(expected));
+                .untilAsserted(() ->
+                        assertThat(settings.status().survey().reports())
+                                .filteredOn(report -> report.node().equals("b"))
+                                .anyMatch(expected));
     }
 }

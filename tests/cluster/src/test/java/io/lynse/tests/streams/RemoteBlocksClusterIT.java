@@ -75,12 +75,9 @@ class RemoteBlocksClusterIT {
                     .until(() -> blockObjects().size() >= 3);
             awaitNoSegments(nodes.directory(2));
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    StreamCoordinators.status(coordinator.api())
-                                                            .toString())
-                                            .contains("log blocks stay local"));
+                    .untilAsserted(() ->
+                            assertThat(StreamCoordinators.status(coordinator.api()).toString())
+                                    .contains("log blocks stay local"));
             nodes.stop(1);
             assertThat(segments(nodes.directory(1))).hasSize(2);
 

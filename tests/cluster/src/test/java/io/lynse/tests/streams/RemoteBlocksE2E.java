@@ -137,11 +137,10 @@ class RemoteBlocksE2E {
                     List.of(threads.submit(scan), threads.submit(scan), threads.submit(scan));
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(1))
-                    .until(
-                            () -> {
-                                assertThat(size(cache)).isLessThanOrEqualTo(CACHE_BYTES);
-                                return scans.stream().allMatch(Future::isDone);
-                            });
+                    .until(() -> {
+                        assertThat(size(cache)).isLessThanOrEqualTo(CACHE_BYTES);
+                        return scans.stream().allMatch(Future::isDone);
+                    });
             for (Future<List<Long>> each : scans)
                 assertThat(each.get()).isEqualTo(NumberedEvents.numbers(0, BLOCKS * BLOCK_EVENTS));
         }

@@ -108,10 +108,8 @@ record RemoteMonth(int blocks, long startSecond) {
     static void writeAndUpload(Api api) throws IOException {
         new NumberedEvents(api, "other").send(0, 1, null).orFail("ingest");
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                StreamCoordinators.status(api).path("pending_uploads").asLong(-1)
-                                        == 0);
+                .until(() ->
+                        StreamCoordinators.status(api).path("pending_uploads").asLong(-1) == 0);
     }
 
     /** Writes the blocks. The node must have stopped after {@link #writeAndUpload}. */

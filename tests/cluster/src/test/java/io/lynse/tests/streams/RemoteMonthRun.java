@@ -90,12 +90,10 @@ class RemoteMonthRun {
                                 .toList();
                 await().atMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(100))
-                        .until(
-                                () -> {
-                                    live.send(sent.get(), sent.addAndGet(50), null)
-                                            .orFail("ingest");
-                                    return running.stream().allMatch(Future::isDone);
-                                });
+                        .until(() -> {
+                            live.send(sent.get(), sent.addAndGet(50), null).orFail("ingest");
+                            return running.stream().allMatch(Future::isDone);
+                        });
                 for (Future<Panel> panel : running) panel.get();
             }
             report(

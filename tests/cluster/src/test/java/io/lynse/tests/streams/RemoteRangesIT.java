@@ -97,11 +97,10 @@ class RemoteRangesIT {
                     .orFail("ingest");
             await().atMost(Server.TIMEOUT)
                     .ignoreException(UncheckedIOException.class) // a file vanished during the walk
-                    .until(
-                            () ->
-                                    node.metric("lynse_stream_buffered_events") == 0
-                                            && node.metric("lynse_pending_uploads") == 0
-                                            && files("node", ".seg").isEmpty());
+                    .until(() ->
+                            node.metric("lynse_stream_buffered_events") == 0
+                                    && node.metric("lynse_pending_uploads") == 0
+                                    && files("node", ".seg").isEmpty());
             assertThat(node.metric("lynse_segment_cache_index_bytes")).isPositive();
 
             int blocks = files("store", ".sum").size();

@@ -297,17 +297,16 @@ class SpreadEventsIT {
             SpreadProtocol.LINES.store(events, numbers(1, BATCH), timeOfBatch(batch), HOST, null);
             List<Map<String, String>> copies =
                     batch(batch).stream()
-                            .map(
-                                    n ->
-                                            Map.of(
-                                                    "_raw",
-                                                    "copy",
-                                                    "_time",
-                                                    timeOfLine(n).toString(),
-                                                    "index",
-                                                    "staying",
-                                                    "host",
-                                                    HOST))
+                            .map(n ->
+                                    Map.of(
+                                            "_raw",
+                                            "copy",
+                                            "_time",
+                                            timeOfLine(n).toString(),
+                                            "index",
+                                            "staying",
+                                            "host",
+                                            HOST))
                             .toList();
             events.api()
                     .send(
@@ -319,10 +318,9 @@ class SpreadEventsIT {
             Instant time = timeOfBatch(batch);
             String documents =
                     batch(0).stream()
-                            .map(
-                                    n ->
-                                            "{\"create\":{\"_id\":\"%d\"}}\n{\"host\":\"%s\",\"@timestamp\":\"%s\"}\n"
-                                                    .formatted(n, HOST, time))
+                            .map(n ->
+                                    "{\"create\":{\"_id\":\"%d\"}}\n{\"host\":\"%s\",\"@timestamp\":\"%s\"}\n"
+                                            .formatted(n, HOST, time))
                             .collect(Collectors.joining());
             ApiResponse bulk =
                     events.api()
@@ -513,10 +511,9 @@ class SpreadEventsIT {
     }
 
     private void awaitImage(Predicate<ClusterImage> condition) {
-        awaitTrue(
-                () ->
-                        condition.test(authority(leader).image())
-                                && condition.test(authority(standby).image()));
+        awaitTrue(() ->
+                condition.test(authority(leader).image())
+                        && condition.test(authority(standby).image()));
     }
 
     private static void awaitTrue(Callable<Boolean> condition) {

@@ -122,10 +122,8 @@ class StoreReadsIT {
         for (String stream : List.of("native", "streamed", "loki"))
             new NumberedEvents(api, stream).send(0, EVENTS, null).orFail("ingest");
         await().ignoreException(UncheckedIOException.class) // a file vanished during the walk
-                .until(
-                        () ->
-                                sum("lynse_stream_buffered_events", nodes) == 0
-                                        && !hasLocalSegments());
+                .until(() ->
+                        sum("lynse_stream_buffered_events", nodes) == 0 && !hasLocalSegments());
 
         var query = Map.of("q", "from native", "read_from", "primary");
         StoreReads reads =
@@ -137,16 +135,12 @@ class StoreReadsIT {
                                                 .json()
                                                 .path("meta")),
                         nodes);
-        await().untilAsserted(
-                        () ->
-                                assertThat(logged)
-                                        .anyMatch(
-                                                entry ->
-                                                        entry.contains(
-                                                                "store_gets=\"%s\", store_bytes=\"%s\""
-                                                                        .formatted(
-                                                                                reads.gets(),
-                                                                                reads.bytes()))));
+        await().untilAsserted(() ->
+                assertThat(logged)
+                        .anyMatch(entry ->
+                                entry.contains(
+                                        "store_gets=\"%s\", store_bytes=\"%s\""
+                                                .formatted(reads.gets(), reads.bytes()))));
         assertThat(
                         api.post("/api/v1/query", query)
                                 .orFail("query")

@@ -46,13 +46,12 @@ class StreamUpgradeIT {
 
                 await().atMost(Server.TIMEOUT).until(() -> events.count() == 0);
                 await().atMost(Server.TIMEOUT)
-                        .untilAsserted(
-                                () ->
-                                        assertThat(
-                                                        StreamCoordinators.status(coordinator.api())
-                                                                .path("index_count")
-                                                                .asInt(-1))
-                                                .isZero());
+                        .untilAsserted(() ->
+                                assertThat(
+                                                StreamCoordinators.status(coordinator.api())
+                                                        .path("index_count")
+                                                        .asInt(-1))
+                                        .isZero());
             }
         }
     }

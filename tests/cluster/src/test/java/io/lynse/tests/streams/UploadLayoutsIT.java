@@ -72,12 +72,11 @@ class UploadLayoutsIT {
                     .until(() -> latestState().manifests().size() == 1);
             assertThat(latestState().image()).isNotNull();
             await().atMost(Server.TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    StatusProblems.assertReports(
-                                            api.clusterInfo(),
-                                            ProblemCode.OBJECT_STORE_NOT_CONFIGURED,
-                                            b.api().base()));
+                    .untilAsserted(() ->
+                            StatusProblems.assertReports(
+                                    api.clusterInfo(),
+                                    ProblemCode.OBJECT_STORE_NOT_CONFIGURED,
+                                    b.api().base()));
             JsonNode store = StreamCoordinators.status(api).path("object_store");
             assertThat(store.path("restore_point_age_seconds").isNull()).isTrue();
             assertThat(store.path("last_error").asString()).contains(b.api().base());
@@ -98,15 +97,14 @@ class UploadLayoutsIT {
             // The coordinator's probes enable packs.
             var ids = new AtomicInteger();
             await().atMost(Server.TIMEOUT)
-                    .until(
-                            () -> {
-                                var row = new HashMap<String, Object>(ROWS);
-                                row.put("ids", List.of(ids.incrementAndGet()));
-                                row.put("vectors", List.of(List.of(1, 2)));
-                                api.call("/add", row);
-                                api.call("/checkpoint", ROWS);
-                                return latestState().manifests().getFirst().hasPacks();
-                            });
+                    .until(() -> {
+                        var row = new HashMap<String, Object>(ROWS);
+                        row.put("ids", List.of(ids.incrementAndGet()));
+                        row.put("vectors", List.of(List.of(1, 2)));
+                        api.call("/add", row);
+                        api.call("/checkpoint", ROWS);
+                        return latestState().manifests().getFirst().hasPacks();
+                    });
         }
     }
 
@@ -117,12 +115,11 @@ class UploadLayoutsIT {
 
     private static void awaitUploaded(Api api) {
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                StreamCoordinators.status(api)
-                                                .at("/object_store/restore_point_age_seconds")
-                                                .asLong(-1)
-                                        == 0);
+                .until(() ->
+                        StreamCoordinators.status(api)
+                                        .at("/object_store/restore_point_age_seconds")
+                                        .asLong(-1)
+                                == 0);
     }
 
     private Map<String, String> storeSettings() {

@@ -80,10 +80,8 @@ class HttpFallbackIT {
     void requestsFallBackToHttpAndReturnToGrpc(FailureMode mode) throws Exception {
         rows = Map.of("database_name", "db", "collection_name", mode.name());
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                cluster.api.post("/required_collection", with("dim", 2)).status()
-                                        == 200);
+                .until(() ->
+                        cluster.api.post("/required_collection", with("dim", 2)).status() == 200);
         awaitActiveReplica();
         JsonNode before = cluster.info().at("/shard_groups/0");
         ApiResponse first = addWithKey("before");
@@ -97,19 +95,18 @@ class HttpFallbackIT {
                     .as("a write over gRPC is deduplicated over HTTP")
                     .isEqualTo(first.text());
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                StatusProblems.assertReports(
-                                        cluster.info(),
-                                        ProblemCode.HTTP_FALLBACK,
-                                        cluster.primaryUri(),
-                                        "gRPC port");
-                                assertThat(cluster.api.get("/metrics").text())
-                                        .contains(
-                                                "lynse_node_transport{group=\"sg0\",node=\""
-                                                        + cluster.primaryUri()
-                                                        + "\",transport=\"http\"} 1.0");
-                            });
+                    .untilAsserted(() -> {
+                        StatusProblems.assertReports(
+                                cluster.info(),
+                                ProblemCode.HTTP_FALLBACK,
+                                cluster.primaryUri(),
+                                "gRPC port");
+                        assertThat(cluster.api.get("/metrics").text())
+                                .contains(
+                                        "lynse_node_transport{group=\"sg0\",node=\""
+                                                + cluster.primaryUri()
+                                                + "\",transport=\"http\"} 1.0");
+                    });
             ApiResponse second = addWithKey("meanwhile");
 
             cluster.grpcProxy.heal(mode);
@@ -140,22 +137,16 @@ class HttpFallbackIT {
         int dimension = 384;
         rows = Map.of("database_name", "db", "collection_name", "large");
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                cluster.api
-                                                .post(
-                                                        "/required_collection",
-                                                        with("dim", dimension))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        cluster.api.post("/required_collection", with("dim", dimension)).status()
+                                == 200);
         List<List<Integer>> vectors =
                 IntStream.range(0, count)
-                        .mapToObj(
-                                row ->
-                                        IntStream.range(0, dimension)
-                                                .map(i -> (row + i) % 9)
-                                                .boxed()
-                                                .toList())
+                        .mapToObj(row ->
+                                IntStream.range(0, dimension)
+                                        .map(i -> (row + i) % 9)
+                                        .boxed()
+                                        .toList())
                         .toList();
         Map<String, Object> batch = with("ids", IntStream.range(0, count).boxed().toList());
         batch.put("vectors", vectors);
@@ -181,12 +172,11 @@ class HttpFallbackIT {
 
     private static void awaitActiveReplica() {
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                cluster.info()
-                                        .at("/shard_groups/0/replicas/0/state")
-                                        .asString("")
-                                        .equals("active"));
+                .until(() ->
+                        cluster.info()
+                                .at("/shard_groups/0/replicas/0/state")
+                                .asString("")
+                                .equals("active"));
     }
 
     /**

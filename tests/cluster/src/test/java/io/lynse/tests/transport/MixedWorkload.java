@@ -71,24 +71,23 @@ final class MixedWorkload implements AutoCloseable {
         var count = new AtomicInteger();
         successCounts.put(path, count);
         return Thread.ofVirtual()
-                .unstarted(
-                        () -> {
-                            for (int iteration = 0; !stopping; iteration++) {
-                                var body = new HashMap<String, Object>(collection);
-                                body.putAll(request.body(iteration));
-                                try {
-                                    ApiResponse response = api.post(path, body);
-                                    if (response.status() == 200) {
-                                        count.incrementAndGet();
-                                    } else {
-                                        failures.add(path + ": " + response);
-                                    }
-                                } catch (IOException failure) {
-                                    failures.add(path + ": " + failure);
-                                }
-                                LockSupport.parkNanos(REQUEST_INTERVAL_NANOS);
+                .unstarted(() -> {
+                    for (int iteration = 0; !stopping; iteration++) {
+                        var body = new HashMap<String, Object>(collection);
+                        body.putAll(request.body(iteration));
+                        try {
+                            ApiResponse response = api.post(path, body);
+                            if (response.status() == 200) {
+                                count.incrementAndGet();
+                            } else {
+                                failures.add(path + ": " + response);
                             }
-                        });
+                        } catch (IOException failure) {
+                            failures.add(path + ": " + failure);
+                        }
+                        LockSupport.parkNanos(REQUEST_INTERVAL_NANOS);
+                    }
+                });
     }
 
     /** Returns the lowest success count of any kind of request. */

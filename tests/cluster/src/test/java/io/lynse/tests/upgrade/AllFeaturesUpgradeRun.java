@@ -227,10 +227,8 @@ class AllFeaturesUpgradeRun {
         await("a compressed restore point with packs")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(
-                        () ->
-                                RemoteBlocks.hasPacks(store)
-                                        && RemoteBlocks.hasCompressedManifest(store));
+                .until(() ->
+                        RemoteBlocks.hasPacks(store) && RemoteBlocks.hasCompressedManifest(store));
         load.awaitProgress();
         RemoteBlocks.awaitMore(cluster, store);
         System.out.printf("upgrade with all features: %d requests%n", load.requests());

@@ -175,17 +175,10 @@ class GrowthUpgradeRun {
         load.awaitProgress();
         runCommand(SET_FACTOR, cluster.node(1), 0);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                cluster.node(0)
-                                                        .api()
-                                                        .clusterInfo()
-                                                        .required("shard_groups"))
-                                        .allSatisfy(
-                                                group ->
-                                                        assertThat(group.required("replicas"))
-                                                                .hasSize(1)));
+                .untilAsserted(() ->
+                        assertThat(cluster.node(0).api().clusterInfo().required("shard_groups"))
+                                .allSatisfy(group ->
+                                        assertThat(group.required("replicas")).hasSize(1)));
         awaitHealthy();
         load.awaitProgress();
     }

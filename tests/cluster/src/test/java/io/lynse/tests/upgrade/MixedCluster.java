@@ -103,13 +103,12 @@ final class MixedCluster implements AutoCloseable {
     void awaitHealthy() {
         for (Node coordinator : cluster.coordinators()) {
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                JsonNode info = coordinator.api().clusterInfo();
-                                assertThat(info.required("degraded_reasons")).isEmpty();
-                                assertThat(info.findValuesAsString("state"))
-                                        .containsOnly("active", "healthy");
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode info = coordinator.api().clusterInfo();
+                        assertThat(info.required("degraded_reasons")).isEmpty();
+                        assertThat(info.findValuesAsString("state"))
+                                .containsOnly("active", "healthy");
+                    });
         }
     }
 

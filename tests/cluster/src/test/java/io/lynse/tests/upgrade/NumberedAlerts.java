@@ -89,11 +89,10 @@ final class NumberedAlerts {
         List<Integer> expected = IntStream.range(0, fired).boxed().toList();
         await(state + " alerts of " + name)
                 .atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () ->
-                                assertThat(webhook.find(state, name))
-                                        .map(NumberedAlerts::number)
-                                        .hasSameElementsAs(expected));
+                .untilAsserted(() ->
+                        assertThat(webhook.find(state, name))
+                                .map(NumberedAlerts::number)
+                                .hasSameElementsAs(expected));
     }
 
     private static int number(JsonNode alert) {

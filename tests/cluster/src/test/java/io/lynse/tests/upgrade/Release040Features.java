@@ -86,14 +86,9 @@ final class Release040Features implements AddedFeatures {
         reshard(NumberedDocuments.NATIVE_NAME, 2);
 
         for (Node node : cluster.nodes()) {
-            eventually(
-                    () ->
-                            assertThat(
-                                            node.api()
-                                                    .clusterInfo()
-                                                    .findPath("sliced_from_millis")
-                                                    .asLong(0))
-                                    .isPositive());
+            eventually(() ->
+                    assertThat(node.api().clusterInfo().findPath("sliced_from_millis").asLong(0))
+                            .isPositive());
         }
         sliced.ingest(500);
         for (int request = 0; request < 4; request++) busyHost.ingest(BUSY_BATCH);
@@ -176,13 +171,9 @@ final class Release040Features implements AddedFeatures {
                         Map.of("replication_factor", FACTOR, "confirm", true));
         assertThat(change.required("changed").asBoolean()).isTrue();
         for (Node node : cluster.nodes()) {
-            eventually(
-                    () ->
-                            assertThat(node.api().clusterInfo().required("shard_groups"))
-                                    .allMatch(
-                                            group ->
-                                                    group.required("replicas").size()
-                                                            == FACTOR - 1));
+            eventually(() ->
+                    assertThat(node.api().clusterInfo().required("shard_groups"))
+                            .allMatch(group -> group.required("replicas").size() == FACTOR - 1));
             EqualCluster.awaitHealthy(node, cluster.nodes().size());
         }
     }

@@ -86,20 +86,16 @@ final class Release050Features implements AddedFeatures {
     @Override
     public void continueAfterUpgrade() throws IOException {
         for (Node node : cluster.nodes()) {
-            eventually(
-                    () ->
-                            assertThat(collectionsWith(node, "index"))
-                                    .as("the collections with index files on " + node.name())
-                                    .containsAnyElementsOf(collectionsWith(node, "graph")));
+            eventually(() ->
+                    assertThat(collectionsWith(node, "index"))
+                            .as("the collections with index files on " + node.name())
+                            .containsAnyElementsOf(collectionsWith(node, "graph")));
         }
-        eventually(
-                () ->
-                        assertThat(
-                                        client.call("/list_indexes", articles.nativeName())
-                                                .required("indexes"))
-                                .as("the graphs, and the field, text and sparse indexes")
-                                .filteredOn(index -> index.required("indexed_rows").asLong() > 0)
-                                .hasSizeGreaterThanOrEqualTo(5));
+        eventually(() ->
+                assertThat(client.call("/list_indexes", articles.nativeName()).required("indexes"))
+                        .as("the graphs, and the field, text and sparse indexes")
+                        .filteredOn(index -> index.required("indexed_rows").asLong() > 0)
+                        .hasSizeGreaterThanOrEqualTo(5));
         reviseArticles();
         if (!fromRelease050) return;
         assertNeedsFinalization("/erase", Map.of());
@@ -125,13 +121,12 @@ final class Release050Features implements AddedFeatures {
         articles.changeModel("old");
         eventually(() -> assertThat(articles.status()).isEqualTo("green"));
         // The backups keep the earlier revisions.
-        eventually(
-                () ->
-                        assertThat(
-                                        client.call("/erasure_status", articles.nativeName())
-                                                .path("state")
-                                                .asString())
-                                .isEqualTo("copies_remain"));
+        eventually(() ->
+                assertThat(
+                                client.call("/erasure_status", articles.nativeName())
+                                        .path("state")
+                                        .asString())
+                        .isEqualTo("copies_remain"));
     }
 
     @Override

@@ -51,10 +51,9 @@ final class Release060Features implements AddedFeatures {
     @Override
     public void create() throws IOException {
         for (Node node : cluster.nodes()) {
-            eventually(
-                    () ->
-                            assertThat(node.api().clusterInfo().path("format_level").asInt(0))
-                                    .isEqualTo(FormatLevel.LOG_LAYOUT.number()));
+            eventually(() ->
+                    assertThat(node.api().clusterInfo().path("format_level").asInt(0))
+                            .isEqualTo(FormatLevel.LOG_LAYOUT.number()));
         }
         migrated.create();
         reviseAndErase();

@@ -36,12 +36,10 @@ final class RemoteBlocks {
                         path -> path.endsWith(".seg") && !path.contains("segment-cache"));
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(
-                        () -> {
-                            assertThat(files(store, isBlock))
-                                    .anyMatch(block -> !stored.contains(block));
-                            assertThat(local).noneMatch(Files::exists);
-                        });
+                .untilAsserted(() -> {
+                    assertThat(files(store, isBlock)).anyMatch(block -> !stored.contains(block));
+                    assertThat(local).noneMatch(Files::exists);
+                });
     }
 
     /** Returns whether any restore point has a pack. */

@@ -237,11 +237,10 @@ class EmbeddingsIT {
                         Map.of("Content-Type", "text/plain"),
                         "disk failed".getBytes(StandardCharsets.UTF_8))
                 .orFail("ingest");
-        endpoint.respondWith(
-                request ->
-                        request.texts().contains("? broken disk")
-                                ? Response.of(List.of(new float[] {1}))
-                                : MockEmbeddings.embed(request));
+        endpoint.respondWith(request ->
+                request.texts().contains("? broken disk")
+                        ? Response.of(List.of(new float[] {1}))
+                        : MockEmbeddings.embed(request));
         Map<String, Object> query = Map.of("q", "* | similar \"broken disk\"");
         assertThat(server.api().post("/api/v1/query", query).status()).isEqualTo(503);
         endpoint.respondWith(MockEmbeddings::embed);
@@ -251,11 +250,10 @@ class EmbeddingsIT {
 
     @Test
     void aRefusedTextIsNamedAndNothingIsWritten() throws IOException {
-        endpoint.respondWith(
-                request ->
-                        request.texts().stream().anyMatch(text -> text.contains("row 270 "))
-                                ? new Response(400, KEY)
-                                : MockEmbeddings.embed(request));
+        endpoint.respondWith(request ->
+                request.texts().stream().anyMatch(text -> text.contains("row 270 "))
+                        ? new Response(400, KEY)
+                        : MockEmbeddings.embed(request));
 
         ApiResponse refused = post("/add", numberedRows(300), Map.of());
 
@@ -269,11 +267,10 @@ class EmbeddingsIT {
     void aRefusedQdrantDocumentIsNamedByItsPoint() throws IOException {
         qdrant("DELETE", "", "").orFail("drop");
         qdrant("PUT", "", "{'vectors':{'size':128,'distance':'Cosine'}}").orFail("create");
-        endpoint.respondWith(
-                request ->
-                        request.texts().contains("too long")
-                                ? new Response(413, "")
-                                : MockEmbeddings.embed(request));
+        endpoint.respondWith(request ->
+                request.texts().contains("too long")
+                        ? new Response(413, "")
+                        : MockEmbeddings.embed(request));
         String point = "{'id':%d,'vector':{'text':'%s','model':'mock-model'}}";
 
         ApiResponse refused =
@@ -290,11 +287,10 @@ class EmbeddingsIT {
 
     @Test
     void aBatchThatIsTooLargeIsSplit() throws IOException {
-        endpoint.respondWith(
-                request ->
-                        request.texts().size() > 5
-                                ? new Response(400, "too many tokens")
-                                : MockEmbeddings.embed(request));
+        endpoint.respondWith(request ->
+                request.texts().size() > 5
+                        ? new Response(400, "too many tokens")
+                        : MockEmbeddings.embed(request));
 
         call("/add", numberedRows(41));
 
@@ -314,25 +310,22 @@ class EmbeddingsIT {
     @Test
     void temporaryErrorsAreRetriedAndVectorsAreOrderedByIndex() throws IOException {
         var attempts = new AtomicInteger();
-        endpoint.respondWith(
-                request ->
-                        switch (attempts.incrementAndGet()) {
-                            case 1 -> new Response(429, "busy");
-                            case 2 -> new Response(500, "failed");
-                            default ->
-                                    new Response(
-                                            200,
-                                            "{\"model\":\"m\",\"data\":"
-                                                    + Api.JSON
-                                                            .readTree(
-                                                                    MockEmbeddings.embed(request)
-                                                                            .body())
-                                                            .path("data")
-                                                            .valueStream()
-                                                            .toList()
-                                                            .reversed()
-                                                    + "}");
-                        });
+        endpoint.respondWith(request ->
+                switch (attempts.incrementAndGet()) {
+                    case 1 -> new Response(429, "busy");
+                    case 2 -> new Response(500, "failed");
+                    default ->
+                            new Response(
+                                    200,
+                                    "{\"model\":\"m\",\"data\":"
+                                            + Api.JSON
+                                                    .readTree(MockEmbeddings.embed(request).body())
+                                                    .path("data")
+                                                    .valueStream()
+                                                    .toList()
+                                                    .reversed()
+                                            + "}");
+                });
         call("/add", uncachedRows);
         assertNearest("blue sky " + name, 2);
     }
@@ -341,23 +334,21 @@ class EmbeddingsIT {
     void aSlowEndpointDelaysOnlyTextRequests() throws Exception {
         var release = new CompletableFuture<Boolean>();
         int before = endpoint.requests().size();
-        endpoint.respondWith(
-                request -> {
-                    release.join();
-                    return MockEmbeddings.embed(request);
-                });
+        endpoint.respondWith(request -> {
+            release.join();
+            return MockEmbeddings.embed(request);
+        });
         var write = new FutureTask<>(() -> call("/add", uncachedRows));
         Thread.startVirtualThread(write);
         try {
             await().atMost(Server.TIMEOUT).until(() -> endpoint.requests().size() > before);
             call("/add", rowWithVector());
-            assertThatThrownBy(
-                            () ->
-                                    embedder()
-                                            .embed(
-                                                    List.of(name),
-                                                    Purpose.QUERY,
-                                                    Deadline.after(Duration.ofMillis(50))))
+            assertThatThrownBy(() ->
+                            embedder()
+                                    .embed(
+                                            List.of(name),
+                                            Purpose.QUERY,
+                                            Deadline.after(Duration.ofMillis(50))))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             failed ->
@@ -385,12 +376,11 @@ class EmbeddingsIT {
     @Test
     void aKeyedRetryToleratesDifferentFloats() throws IOException {
         var calls = new AtomicInteger();
-        endpoint.respondWith(
-                request -> {
-                    float[] vector = MockEmbeddings.vector(request.texts().getFirst());
-                    vector[0] += 0.001f * calls.incrementAndGet();
-                    return Response.of(List.of(vector));
-                });
+        endpoint.respondWith(request -> {
+            float[] vector = MockEmbeddings.vector(request.texts().getFirst());
+            vector[0] += 0.001f * calls.incrementAndGet();
+            return Response.of(List.of(vector));
+        });
         for (String path : List.of("/add", "/replace", "/update")) {
             String body =
                     path.equals("/update")
@@ -399,14 +389,13 @@ class EmbeddingsIT {
             var headers = Map.of("Idempotency-Key", path);
             post(path, body, headers).orFail(path);
             // A wrong dimension evicts the text from the cache.
-            assertThatThrownBy(
-                            () ->
-                                    embedder()
-                                            .embed(
-                                                    List.of("keyed"),
-                                                    Purpose.DOCUMENT,
-                                                    1,
-                                                    Deadline.after(Server.TIMEOUT)))
+            assertThatThrownBy(() ->
+                            embedder()
+                                    .embed(
+                                            List.of("keyed"),
+                                            Purpose.DOCUMENT,
+                                            1,
+                                            Deadline.after(Server.TIMEOUT)))
                     .isInstanceOf(LynseException.class);
             int before = calls.get();
             post(path, body, headers).orFail(path);

@@ -141,12 +141,11 @@ class ImportExportIT {
 
     @Test
     void anInvalidLastRowPreventsAllWrites() throws IOException {
-        assertThatThrownBy(
-                        () ->
-                                importText(
-                                        "imports/invalid",
-                                        "id,vector\n1,[1]\n2,[2]\n3,[x]\n",
-                                        "--batch-rows=1"))
+        assertThatThrownBy(() ->
+                        importText(
+                                "imports/invalid",
+                                "id,vector\n1,[1]\n2,[2]\n3,[x]\n",
+                                "--batch-rows=1"))
                 .hasMessageContaining("line 4");
         assertThatThrownBy(() -> exported("imports/invalid"))
                 .hasMessageContaining("does not exist");
@@ -266,13 +265,8 @@ class ImportExportIT {
     private List<String> values(String collection, String field) throws IOException {
         return exported("imports/" + collection)
                 .lines()
-                .map(
-                        line ->
-                                JsonMapper.shared()
-                                        .readTree(line)
-                                        .path("fields")
-                                        .path(field)
-                                        .asString())
+                .map(line ->
+                        JsonMapper.shared().readTree(line).path("fields").path(field).asString())
                 .toList();
     }
 
@@ -292,11 +286,10 @@ class ImportExportIT {
     void aRetryAfterALostResponseWritesNoRowTwice() throws IOException {
         Set<String> keys = new HashSet<>();
         try (var proxy =
-                new FailingProxy(
-                        exchange -> {
-                            String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-                            return key != null && keys.add(key);
-                        })) {
+                new FailingProxy(exchange -> {
+                    String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+                    return key != null && keys.add(key);
+                })) {
             importText("imports/retry", "vector\n[1]\n[2]\n", "--batch-rows=1", proxy.option());
         }
         assertThat(keys).hasSize(2);
@@ -312,14 +305,13 @@ class ImportExportIT {
         try (var proxy =
                 new FailingProxy(
                         exchange -> exchange.getRequestURI().getPath().equals("/query_vectors"))) {
-            assertThatThrownBy(
-                            () ->
-                                    run(
-                                            new ExportCommand(),
-                                            "imports/failed",
-                                            file,
-                                            "--retry-secs=0",
-                                            proxy.option()))
+            assertThatThrownBy(() ->
+                            run(
+                                    new ExportCommand(),
+                                    "imports/failed",
+                                    file,
+                                    "--retry-secs=0",
+                                    proxy.option()))
                     .hasMessageContaining("504");
         }
         assertThat(file).hasContent("old");

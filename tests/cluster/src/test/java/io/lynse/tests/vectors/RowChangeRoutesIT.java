@@ -118,13 +118,12 @@ class RowChangeRoutesIT {
 
     private static void awaitHealthy(Api api) {
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () ->
-                                api.get("/api/v1/cluster/status")
-                                        .json()
-                                        .at("/data/status")
-                                        .asString("")
-                                        .equals("healthy"));
+                .until(() ->
+                        api.get("/api/v1/cluster/status")
+                                .json()
+                                .at("/data/status")
+                                .asString("")
+                                .equals("healthy"));
     }
 
     private static void checkRoutes(Api api) throws IOException {

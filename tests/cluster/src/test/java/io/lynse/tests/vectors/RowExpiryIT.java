@@ -122,18 +122,17 @@ class RowExpiryIT {
     }
 
     private static void upsert(Api api, String collection, Map<String, Object> times) {
-        times.forEach(
-                (id, time) -> {
-                    Map<String, Object> row =
-                            Map.of(
-                                    "ids",
-                                    List.of(id),
-                                    "vectors",
-                                    List.of(List.of(1)),
-                                    "fields",
-                                    List.of(Map.of("created", time)));
-                    api.callWithRetry("/upsert", on(collection, row));
-                });
+        times.forEach((id, time) -> {
+            Map<String, Object> row =
+                    Map.of(
+                            "ids",
+                            List.of(id),
+                            "vectors",
+                            List.of(List.of(1)),
+                            "fields",
+                            List.of(Map.of("created", time)));
+            api.callWithRetry("/upsert", on(collection, row));
+        });
     }
 
     private static List<String> liveIds(Api api, String collection) {

@@ -198,15 +198,14 @@ public final class RowModel {
         try (var small =
                 new RequestMemory(
                         new MemoryBudget("test", 1 << 20), new MemoryBudget("test", 1 << 20))) {
-            assertThatThrownBy(
-                            () ->
-                                    backend.reads()
-                                            .retrieve(
-                                                    name,
-                                                    ids,
-                                                    true,
-                                                    false,
-                                                    ReadCall.defaults(small, deadline())))
+            assertThatThrownBy(() ->
+                            backend.reads()
+                                    .retrieve(
+                                            name,
+                                            ids,
+                                            true,
+                                            false,
+                                            ReadCall.defaults(small, deadline())))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             failed ->

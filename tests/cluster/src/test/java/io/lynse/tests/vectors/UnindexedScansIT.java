@@ -131,13 +131,12 @@ class UnindexedScansIT {
         assertThat(filterStep(api, "a > 100")).isEqualTo("field_index 0");
         assertThat(filterStep(api, "a > 100")).isEqualTo("cache 0");
         assertThat(api.call("/list_indexes", COLLECTION).path("indexes"))
-                .anySatisfy(
-                        index -> {
-                            assertThat(index.path("name").asString()).isEqualTo("a");
-                            assertThat(index.path("state").asString()).isEqualTo("ready");
-                            assertThat(index.path("indexed_rows").asInt()).isEqualTo(ROWS);
-                            assertThat(index.path("index_bytes").asLong()).isGreaterThan(ROWS);
-                        });
+                .anySatisfy(index -> {
+                    assertThat(index.path("name").asString()).isEqualTo("a");
+                    assertThat(index.path("state").asString()).isEqualTo("ready");
+                    assertThat(index.path("indexed_rows").asInt()).isEqualTo(ROWS);
+                    assertThat(index.path("index_bytes").asLong()).isGreaterThan(ROWS);
+                });
     }
 
     /** Returns the filter's method and the rows that it read, from the plan of a search. */
@@ -162,17 +161,15 @@ class UnindexedScansIT {
 
     private void awaitLogged(String route, String label) {
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(
-                        () ->
-                                assertThat(logged)
-                                        .anySatisfy(
-                                                entry ->
-                                                        assertThat(entry)
-                                                                .containsSubsequence(
-                                                                        route,
-                                                                        "unindexed_rows=",
-                                                                        "missing_indexes=",
-                                                                        label)));
+                .untilAsserted(() ->
+                        assertThat(logged)
+                                .anySatisfy(entry ->
+                                        assertThat(entry)
+                                                .containsSubsequence(
+                                                        route,
+                                                        "unindexed_rows=",
+                                                        "missing_indexes=",
+                                                        label)));
     }
 
     private static void assertScan(JsonNode profile, String label) {

@@ -157,11 +157,10 @@ final class Conditions {
             public void check(JavaClass type, ConditionEvents events) {
                 type.getDirectDependenciesFromSelf().stream()
                         .filter(forbidden)
-                        .forEach(
-                                each ->
-                                        events.add(
-                                                SimpleConditionEvent.violated(
-                                                        each, each.getDescription())));
+                        .forEach(each ->
+                                events.add(
+                                        SimpleConditionEvent.violated(
+                                                each, each.getDescription())));
             }
         };
     }

@@ -126,11 +126,9 @@ class GuaranteesTest {
                 name.endsWith("Test") || name.endsWith("IT") || secondTier.contains(name);
         return type.methods().stream()
                 .filter(method -> !method.isLong())
-                .anyMatch(
-                        method ->
-                                selectedByName
-                                        || (name.endsWith("E2E")
-                                                && method.tags().contains("smoke")));
+                .anyMatch(method ->
+                        selectedByName
+                                || (name.endsWith("E2E") && method.tags().contains("smoke")));
     }
 
     private static String sampleRow(String tests) {

@@ -56,15 +56,13 @@ class ModuleLayersTest {
 
         var allowed = new ArrayList<String>();
         var forbidden = new ArrayList<String>();
-        dependencies.forEach(
-                (module, artifacts) -> {
-                    for (Node artifact : artifacts) {
-                        Path used = modules.get(artifact.getTextContent());
-                        if (used != null)
-                            (mayUse(module, used) ? allowed : forbidden)
-                                    .add(module + " uses " + used);
-                    }
-                });
+        dependencies.forEach((module, artifacts) -> {
+            for (Node artifact : artifacts) {
+                Path used = modules.get(artifact.getTextContent());
+                if (used != null)
+                    (mayUse(module, used) ? allowed : forbidden).add(module + " uses " + used);
+            }
+        });
 
         assertThat(forbidden).isEmpty();
         assertThat(allowed).contains("core/model uses lynse-proto");

@@ -61,12 +61,11 @@ final class CommandChecker {
         for (String passage : passages) {
             if (passage.contains("--") || passage.contains("lyn")) checker.checkPassage(passage);
         }
-        checker.bareFlagClauses.forEach(
-                (flag, clause) -> {
-                    if (!isIn(known.allFlags(), flag) && !isIn(checker.otherFlags, flag)) {
-                        checker.report("no command has " + flag, clause);
-                    }
-                });
+        checker.bareFlagClauses.forEach((flag, clause) -> {
+            if (!isIn(known.allFlags(), flag) && !isIn(checker.otherFlags, flag)) {
+                checker.report("no command has " + flag, clause);
+            }
+        });
         return checker.problems;
     }
 

@@ -175,17 +175,12 @@ class GeneratedFilesTest {
     private static String schemaBlock(List<Service> services, String indent) {
         return AllSettings.DEFINITIONS.stream()
                 .filter(setting -> services.stream().allMatch(setting::appliesTo))
-                .filter(
-                        setting ->
-                                !setting.setting().secret() && !SettingTables.isYamlOnly(setting))
+                .filter(setting ->
+                        !setting.setting().secret() && !SettingTables.isYamlOnly(setting))
                 .flatMap(setting -> setting.allVariables().stream().limit(1))
                 .filter(variable -> !NOT_IN_CHART.matcher(variable).matches())
-                .map(
-                        variable ->
-                                indent
-                                        + "\""
-                                        + variable
-                                        + "\": {\"$ref\": \"#/definitions/setting\"}")
+                .map(variable ->
+                        indent + "\"" + variable + "\": {\"$ref\": \"#/definitions/setting\"}")
                 .collect(Collectors.joining(",\n", "", "\n"));
     }
 }

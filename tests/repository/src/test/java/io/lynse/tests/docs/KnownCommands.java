@@ -68,9 +68,8 @@ final class KnownCommands {
         if (!spec.subcommands().isEmpty() && spec.positionalParameters().isEmpty())
             groups.add(command);
         spec.subcommands()
-                .forEach(
-                        (name, subcommand) ->
-                                add(command + " " + name, subcommand.getCommandSpec()));
+                .forEach((name, subcommand) ->
+                        add(command + " " + name, subcommand.getCommandSpec()));
     }
 
     private void add(String command, Set<String> flags) {

@@ -34,14 +34,13 @@ class QueryIndexTest {
     void everyEntryLinksToAPageThatMentionsTheCommand() throws IOException {
         assertThat(entries())
                 .isNotEmpty()
-                .allSatisfy(
-                        entry -> {
-                            // One table of formats describes all unpack_FORMAT commands.
-                            String name = entry.group(1).replace("unpack_", "");
-                            assertThat(INDEX.resolveSibling(entry.group(2)))
-                                    .content()
-                                    .containsPattern("(?m)[`|#] ?" + name + "\\b");
-                        });
+                .allSatisfy(entry -> {
+                    // One table of formats describes all unpack_FORMAT commands.
+                    String name = entry.group(1).replace("unpack_", "");
+                    assertThat(INDEX.resolveSibling(entry.group(2)))
+                            .content()
+                            .containsPattern("(?m)[`|#] ?" + name + "\\b");
+                });
     }
 
     private static List<MatchResult> entries() throws IOException {

@@ -96,12 +96,11 @@ class ReadmeTest {
 
         assertThat(packages).hasSizeGreaterThan(20);
         assertThat(packages)
-                .filteredOn(
-                        name -> {
-                            String file = name.replace('.', '/') + "/package-info.java";
-                            return descriptions.stream()
-                                    .noneMatch(each -> each.endsWith("io/lynse/" + file));
-                        })
+                .filteredOn(name -> {
+                    String file = name.replace('.', '/') + "/package-info.java";
+                    return descriptions.stream()
+                            .noneMatch(each -> each.endsWith("io/lynse/" + file));
+                })
                 .isEmpty();
     }
 

@@ -31,24 +31,22 @@ final class DivergenceDetectionCheck {
         // A repeated checksum after a restart.
         if (events.put(node, new ChecksumEvent(world.now(), correct)) != null) return;
         if (correct) missed.remove(node);
-        events.forEach(
-                (other, event) -> {
-                    if (event.correct == correct || world.now() - event.at > COMPARISON_WINDOW) {
-                        return;
-                    }
-                    SimNode divergent = correct ? other : node;
-                    int entries = missed.merge(divergent, 1, Integer::sum);
-                    world.counts.maxMissedChecksums =
-                            Math.max(world.counts.maxMissedChecksums, entries);
-                    if (entries > MISSED_ENTRIES_MAX) {
-                        throw new Violation(
-                                "divergence is detected in time",
-                                divergent.address
-                                        + " has been divergent for "
-                                        + entries
-                                        + " checksum entries");
-                    }
-                });
+        events.forEach((other, event) -> {
+            if (event.correct == correct || world.now() - event.at > COMPARISON_WINDOW) {
+                return;
+            }
+            SimNode divergent = correct ? other : node;
+            int entries = missed.merge(divergent, 1, Integer::sum);
+            world.counts.maxMissedChecksums = Math.max(world.counts.maxMissedChecksums, entries);
+            if (entries > MISSED_ENTRIES_MAX) {
+                throw new Violation(
+                        "divergence is detected in time",
+                        divergent.address
+                                + " has been divergent for "
+                                + entries
+                                + " checksum entries");
+            }
+        });
     }
 
     /** Records that the node's corruption is being repaired. */

@@ -318,11 +318,10 @@ final class FaultScheduler {
         schedule(
                 duration,
                 () ->
-                        others.forEach(
-                                other -> {
-                                    simulation.network.heal(other, address);
-                                    simulation.network.heal(address, other);
-                                }));
+                        others.forEach(other -> {
+                            simulation.network.heal(other, address);
+                            simulation.network.heal(address, other);
+                        }));
     }
 
     /**
@@ -349,11 +348,10 @@ final class FaultScheduler {
         schedule(
                 3 * World.SECOND + duration,
                 () ->
-                        others.forEach(
-                                address -> {
-                                    simulation.network.heal(old.address, address);
-                                    simulation.network.heal(address, old.address);
-                                }));
+                        others.forEach(address -> {
+                            simulation.network.heal(old.address, address);
+                            simulation.network.heal(address, old.address);
+                        }));
     }
 
     /**
@@ -416,13 +414,11 @@ final class FaultScheduler {
         schedule(
                 duration,
                 () ->
-                        primarySide.forEach(
-                                a ->
-                                        metadataSide.forEach(
-                                                b -> {
-                                                    simulation.network.heal(a, b);
-                                                    simulation.network.heal(b, a);
-                                                })));
+                        primarySide.forEach(a ->
+                                metadataSide.forEach(b -> {
+                                    simulation.network.heal(a, b);
+                                    simulation.network.heal(b, a);
+                                })));
     }
 
     private void disturbCoordinator(SimCoordinator chosen, long duration, RandomSource random) {

@@ -236,10 +236,9 @@ final class Oracle {
     void acknowledged(RequestKey id, long value, long lsn, boolean done) {
         HistoryBranch branch =
                 branches.reversed().stream()
-                        .filter(
-                                candidate ->
-                                        lsn <= candidate.size()
-                                                && candidate.entry(lsn).change().value() == value)
+                        .filter(candidate ->
+                                lsn <= candidate.size()
+                                        && candidate.entry(lsn).change().value() == value)
                         .findFirst()
                         .orElse(null);
         if (branch == null) {
@@ -375,11 +374,9 @@ final class Oracle {
         boolean onOtherBranch = !currentBranch.since().equals(forcedEpochs.floor(new Epoch(epoch)));
         if (onOtherBranch
                 && branches.stream()
-                        .anyMatch(
-                                branch ->
-                                        applied <= branch.size()
-                                                && Objects.equals(
-                                                        branch.value(key, applied), value))) {
+                        .anyMatch(branch ->
+                                applied <= branch.size()
+                                        && Objects.equals(branch.value(key, applied), value))) {
             return Freshness.LOST_BRANCH;
         }
         if (applied > currentBranch.size()) {

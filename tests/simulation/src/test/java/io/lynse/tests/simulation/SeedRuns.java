@@ -35,20 +35,18 @@ public final class SeedRuns {
         var failures = new ConcurrentSkipListMap<Long, RuntimeException>();
         LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + count);
         (TRACE ? seeds : seeds.parallel())
-                .forEach(
-                        seed -> {
-                            try {
-                                run.execute(seed, TRACE)
-                                        .forEach((kind, n) -> totals.merge(kind, n, Integer::sum));
-                            } catch (RuntimeException failure) {
-                                failures.put(seed, failure);
-                            }
-                        });
-        failures.forEach(
-                (seed, cause) -> {
-                    System.out.println("seed " + seed + ": " + cause);
-                    if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
+                .forEach(seed -> {
+                    try {
+                        run.execute(seed, TRACE)
+                                .forEach((kind, n) -> totals.merge(kind, n, Integer::sum));
+                    } catch (RuntimeException failure) {
+                        failures.put(seed, failure);
+                    }
                 });
+        failures.forEach((seed, cause) -> {
+            System.out.println("seed " + seed + ": " + cause);
+            if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
+        });
         totals.forEach((kind, total) -> System.out.printf("%-42s total %d%n", kind, total));
         System.out.printf(
                 "%s: %d passed, %d failed%n", name, count - failures.size(), failures.size());

@@ -76,12 +76,11 @@ public final class SimCoordinator {
                         new LeaseImage.Holder(address, "0"),
                         leaseNanos());
         simulation.network.register(address, () -> up);
-        simulation.metadata.watch(
-                seen -> {
-                    if (up && !paused && !simulation.network.isCut("metadata", address)) {
-                        updateImage(seen);
-                    }
-                });
+        simulation.metadata.watch(seen -> {
+            if (up && !paused && !simulation.network.isCut("metadata", address)) {
+                updateImage(seen);
+            }
+        });
         start();
     }
 
@@ -222,40 +221,38 @@ public final class SimCoordinator {
         if (seen.metaEpoch() < image.metaEpoch()) return;
         ClusterImage before = image;
         image = seen;
-        monitors.forEach(
-                (group, monitor) -> {
-                    if (!group(group).equals(before.group(group))) {
-                        monitor.on(new GroupMonitorCore.Event.Tick());
-                    }
-                });
+        monitors.forEach((group, monitor) -> {
+            if (!group(group).equals(before.group(group))) {
+                monitor.on(new GroupMonitorCore.Event.Tick());
+            }
+        });
     }
 
     private void renew() {
         lease.nextCommand(leaseNanos())
-                .ifPresent(
-                        command ->
-                                callMetadata(
-                                        command,
-                                        reply -> {
-                                            if (reply
-                                                    instanceof
-                                                    SimMetadata.Reply.Decided(
-                                                            Decision decision,
-                                                            ClusterImage after)) {
-                                                if (simulation.bug.countsFromReply()) {
-                                                    lease.onFailed();
-                                                    lease.nextCommand(leaseNanos());
-                                                }
-                                                updateImage(after);
-                                                if (decision instanceof Decision.Accepted) {
-                                                    lease.onAccepted(after.lease(), leaseNanos());
-                                                } else {
-                                                    lease.onFailed();
-                                                }
-                                            } else {
-                                                lease.onFailed();
-                                            }
-                                        }));
+                .ifPresent(command ->
+                        callMetadata(
+                                command,
+                                reply -> {
+                                    if (reply
+                                            instanceof
+                                            SimMetadata.Reply.Decided(
+                                                    Decision decision,
+                                                    ClusterImage after)) {
+                                        if (simulation.bug.countsFromReply()) {
+                                            lease.onFailed();
+                                            lease.nextCommand(leaseNanos());
+                                        }
+                                        updateImage(after);
+                                        if (decision instanceof Decision.Accepted) {
+                                            lease.onAccepted(after.lease(), leaseNanos());
+                                        } else {
+                                            lease.onFailed();
+                                        }
+                                    } else {
+                                        lease.onFailed();
+                                    }
+                                }));
     }
 
     /** Reads the metadata linearizably, unless such a read is already in progress. */
@@ -371,18 +368,17 @@ public final class SimCoordinator {
     void releaseLease(String uri) {
         if (!simulation.bug.releasesLease()) return;
         lease.stepDown(leaseNanos())
-                .ifPresent(
-                        release -> {
-                            world.counts.leasesReleased++;
-                            world.trace(
-                                    9,
-                                    () ->
-                                            address
-                                                    + " gives the lease up: another coordinator"
-                                                    + " reaches "
-                                                    + uri);
-                            propose(release, () -> {});
-                        });
+                .ifPresent(release -> {
+                    world.counts.leasesReleased++;
+                    world.trace(
+                            9,
+                            () ->
+                                    address
+                                            + " gives the lease up: another coordinator"
+                                            + " reaches "
+                                            + uri);
+                    propose(release, () -> {});
+                });
     }
 
     /**
@@ -412,21 +408,17 @@ public final class SimCoordinator {
                 address,
                 candidate.uri(),
                 node ->
-                        node.report(
-                                report ->
-                                        simulation.network.send(
-                                                node.address,
-                                                address,
-                                                () ->
-                                                        whenUp(
-                                                                () -> {
-                                                                    if (!report.unverified()
-                                                                            && accepted.test(
-                                                                                    node)) {
-                                                                        beginSwitchOver(
-                                                                                group, candidate);
-                                                                    }
-                                                                }))));
+                        node.report(report ->
+                                simulation.network.send(
+                                        node.address,
+                                        address,
+                                        () ->
+                                                whenUp(() -> {
+                                                    if (!report.unverified()
+                                                            && accepted.test(node)) {
+                                                        beginSwitchOver(group, candidate);
+                                                    }
+                                                }))));
     }
 
     private void beginSwitchOver(ShardGroupImage group, MemberImage candidate) {
@@ -448,41 +440,30 @@ public final class SimCoordinator {
                 address,
                 group.primary().uri(),
                 node ->
-                        node.report(
-                                report ->
-                                        simulation.network.send(
-                                                node.address,
-                                                address,
-                                                () ->
-                                                        whenUp(
-                                                                () -> {
-                                                                    if (!report.handedOver()
-                                                                            || proposing.contains(
-                                                                                    id)
-                                                                            || !group(id)
-                                                                                    .epoch()
-                                                                                    .equals(
-                                                                                            atStart
-                                                                                                    .epoch())) {
-                                                                        return;
-                                                                    }
-                                                                    proposing.add(id);
-                                                                    propose(
-                                                                            new Command.UnderLease(
-                                                                                    leading.get(),
-                                                                                    new Command
-                                                                                            .SwitchOver(
-                                                                                            id,
-                                                                                            candidate,
-                                                                                            group
-                                                                                                    .epoch(),
-                                                                                            group
-                                                                                                    .epoch())),
-                                                                            () ->
-                                                                                    proposing
-                                                                                            .remove(
-                                                                                                    id));
-                                                                }))));
+                        node.report(report ->
+                                simulation.network.send(
+                                        node.address,
+                                        address,
+                                        () ->
+                                                whenUp(() -> {
+                                                    if (!report.handedOver()
+                                                            || proposing.contains(id)
+                                                            || !group(id)
+                                                                    .epoch()
+                                                                    .equals(atStart.epoch())) {
+                                                        return;
+                                                    }
+                                                    proposing.add(id);
+                                                    propose(
+                                                            new Command.UnderLease(
+                                                                    leading.get(),
+                                                                    new Command.SwitchOver(
+                                                                            id,
+                                                                            candidate,
+                                                                            group.epoch(),
+                                                                            group.epoch())),
+                                                            () -> proposing.remove(id));
+                                                }))));
     }
 
     /**
@@ -491,10 +472,8 @@ public final class SimCoordinator {
      */
     public void forcePromote(SimGroup group, MemberImage candidate) {
         leaderEpoch()
-                .ifPresent(
-                        lease ->
-                                new SimForcedPromotion(this, simulation, group, candidate, lease)
-                                        .start());
+                .ifPresent(lease ->
+                        new SimForcedPromotion(this, simulation, group, candidate, lease).start());
     }
 
     /**

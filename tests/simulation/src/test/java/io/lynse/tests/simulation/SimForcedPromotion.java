@@ -42,14 +42,11 @@ final class SimForcedPromotion {
                 coordinator.address,
                 candidate.uri(),
                 node ->
-                        node.report(
-                                report ->
-                                        simulation.network.send(
-                                                node.address,
-                                                coordinator.address,
-                                                () ->
-                                                        coordinator.whenUp(
-                                                                () -> promote(report.seen())))));
+                        node.report(report ->
+                                simulation.network.send(
+                                        node.address,
+                                        coordinator.address,
+                                        () -> coordinator.whenUp(() -> promote(report.seen())))));
     }
 
     private void promote(Epoch seen) {
@@ -89,14 +86,11 @@ final class SimForcedPromotion {
                                                 node.address,
                                                 coordinator.address,
                                                 () ->
-                                                        coordinator.whenUp(
-                                                                () ->
-                                                                        forced[0] =
-                                                                                forced[0]
-                                                                                        .withReport(
-                                                                                                identity,
-                                                                                                report
-                                                                                                        .seen()))));
+                                                        coordinator.whenUp(() ->
+                                                                forced[0] =
+                                                                        forced[0].withReport(
+                                                                                identity,
+                                                                                report.seen()))));
                     });
         }
         coordinator.schedule(RETRY_INTERVAL, () -> notifyMembers(forced, rounds - 1));

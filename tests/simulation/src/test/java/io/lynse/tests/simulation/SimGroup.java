@@ -192,11 +192,10 @@ public final class SimGroup {
         ShardGroupImage group = image();
         List<MemberImage> active = group.activeMembers();
         return group.members().stream()
-                .filter(
-                        member ->
-                                !member.equals(group.primary())
-                                        && isCandidate(member)
-                                        && !(outOfSyncOnly && active.contains(member)))
+                .filter(member ->
+                        !member.equals(group.primary())
+                                && isCandidate(member)
+                                && !(outOfSyncOnly && active.contains(member)))
                 .toList();
     }
 

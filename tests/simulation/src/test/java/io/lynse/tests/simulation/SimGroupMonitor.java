@@ -179,17 +179,15 @@ final class SimGroupMonitor {
                                             node.address,
                                             coordinator.address,
                                             () ->
-                                                    coordinator.whenUp(
-                                                            () -> {
-                                                                lastReports.put(uri, report);
-                                                                complete.accept(
-                                                                        new Observation.Reported(
-                                                                                nodeId,
-                                                                                toCandidateReport(
-                                                                                        report,
-                                                                                        group),
-                                                                                mayJoin));
-                                                            }));
+                                                    coordinator.whenUp(() -> {
+                                                        lastReports.put(uri, report);
+                                                        complete.accept(
+                                                                new Observation.Reported(
+                                                                        nodeId,
+                                                                        toCandidateReport(
+                                                                                report, group),
+                                                                        mayJoin));
+                                                    }));
                     if (simulation.bug.probesCarryAssignments()) {
                         node.probe(view, onReport);
                     } else {

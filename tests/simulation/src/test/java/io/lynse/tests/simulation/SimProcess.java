@@ -128,15 +128,14 @@ final class SimProcess {
     // ---- requests
 
     void probe(GroupView view, Consumer<MemberReport> reply) {
-        whenAwake(
-                () -> {
-                    if (!leasesEnabled && view.metaEpoch() >= simulation.leasesFromMetaEpoch) {
-                        leasesEnabled = true;
-                        handle(new Event.LeasesEnabled());
-                    }
-                    handle(new Event.ViewReceived(view, node.uri));
-                    if (!ended) reply.accept(report());
-                });
+        whenAwake(() -> {
+            if (!leasesEnabled && view.metaEpoch() >= simulation.leasesFromMetaEpoch) {
+                leasesEnabled = true;
+                handle(new Event.LeasesEnabled());
+            }
+            handle(new Event.ViewReceived(view, node.uri));
+            if (!ended) reply.accept(report());
+        });
     }
 
     void report(Consumer<MemberReport> reply) {
@@ -159,18 +158,17 @@ final class SimProcess {
      * @param request creates the event from the request number
      */
     void submit(LongFunction<Event> request, int key, Consumer<SimNode.NodeResponse> reply) {
-        whenAwake(
-                () -> {
-                    long number = ++lastRequest;
-                    pendingRequests.put(number, new PendingRequest(reply, key, world.now()));
-                    Event event = request.apply(number);
-                    if (isCoveredByLease(event)) {
-                        world.counts.leasedReads++;
-                        respond(number, new RequestResult.Readable(new Lsn(applied)));
-                    } else {
-                        handle(event);
-                    }
-                });
+        whenAwake(() -> {
+            long number = ++lastRequest;
+            pendingRequests.put(number, new PendingRequest(reply, key, world.now()));
+            Event event = request.apply(number);
+            if (isCoveredByLease(event)) {
+                world.counts.leasedReads++;
+                respond(number, new RequestResult.Readable(new Lsn(applied)));
+            } else {
+                handle(event);
+            }
+        });
     }
 
     /** A node serves such a read without an event. A planted bug needs the event. */

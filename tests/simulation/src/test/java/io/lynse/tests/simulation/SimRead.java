@@ -123,13 +123,12 @@ final class SimRead {
                                                 node.address,
                                                 coordinator.address,
                                                 () ->
-                                                        coordinator.whenUp(
-                                                                () ->
-                                                                        onResponse(
-                                                                                number,
-                                                                                new Result(
-                                                                                        response,
-                                                                                        reason))))));
+                                                        coordinator.whenUp(() ->
+                                                                onResponse(
+                                                                        number,
+                                                                        new Result(
+                                                                                response,
+                                                                                reason))))));
         coordinator.schedule(timeout, () -> onFailure(number));
     }
 

@@ -107,12 +107,11 @@ final class SimWrite {
                                                 node.address,
                                                 coordinator.address,
                                                 () ->
-                                                        coordinator.whenUp(
-                                                                () ->
-                                                                        onResponse(
-                                                                                number,
-                                                                                response.result(),
-                                                                                epoch)))));
+                                                        coordinator.whenUp(() ->
+                                                                onResponse(
+                                                                        number,
+                                                                        response.result(),
+                                                                        epoch)))));
         coordinator.schedule(
                 timeout,
                 () -> {

@@ -13,11 +13,8 @@ public final class World {
     private record Task(long at, long order, Runnable work) {}
 
     private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(
-                    (a, b) ->
-                            a.at != b.at
-                                    ? Long.compare(a.at, b.at)
-                                    : Long.compare(a.order, b.order));
+            new PriorityQueue<>((a, b) ->
+                    a.at != b.at ? Long.compare(a.at, b.at) : Long.compare(a.order, b.order));
     private final long seed;
     private final boolean printTrace;
     private long now;

@@ -47,14 +47,13 @@ public final class FaultyDisk extends FaultInjectingDisk {
             dirty.stream()
                     .map(sector -> sector * SECTOR)
                     .filter(from -> from < current.length)
-                    .forEach(
-                            from ->
-                                    System.arraycopy(
-                                            current,
-                                            from,
-                                            synced,
-                                            from,
-                                            Math.min(SECTOR, current.length - from)));
+                    .forEach(from ->
+                            System.arraycopy(
+                                    current,
+                                    from,
+                                    synced,
+                                    from,
+                                    Math.min(SECTOR, current.length - from)));
             dirty.clear();
         }
     }

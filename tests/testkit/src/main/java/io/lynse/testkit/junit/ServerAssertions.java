@@ -25,13 +25,9 @@ public final class ServerAssertions implements AfterAllCallback {
         try (Stream<String> lines = Files.lines(output, StandardCharsets.ISO_8859_1)) {
             lines.filter(line -> line.contains(AssertionError.class.getName()))
                     .findFirst()
-                    .ifPresent(
-                            line ->
-                                    FIRST_FAILURE.updateAndGet(
-                                            first ->
-                                                    first.isEmpty()
-                                                            ? output + ": " + line
-                                                            : first));
+                    .ifPresent(line ->
+                            FIRST_FAILURE.updateAndGet(
+                                    first -> first.isEmpty() ? output + ": " + line : first));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

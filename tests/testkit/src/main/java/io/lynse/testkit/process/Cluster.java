@@ -96,32 +96,31 @@ public final class Cluster implements AutoCloseable {
         await().atMost(WRITABLE_TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            boolean created =
-                                    succeeds("/create_database", Map.of("database_name", "probe"))
-                                            && succeeds(
-                                                    "/required_collection",
-                                                    Map.of(
-                                                            "database_name",
-                                                            "probe",
-                                                            "collection_name",
-                                                            "rows",
-                                                            "dim",
-                                                            1));
-                            return created
+                .until(() -> {
+                    boolean created =
+                            succeeds("/create_database", Map.of("database_name", "probe"))
                                     && succeeds(
-                                            "/upsert",
+                                            "/required_collection",
                                             Map.of(
                                                     "database_name",
                                                     "probe",
                                                     "collection_name",
                                                     "rows",
-                                                    "ids",
-                                                    IntStream.range(0, 16).boxed().toList(),
-                                                    "vectors",
-                                                    Collections.nCopies(16, List.of(1.0))));
-                        });
+                                                    "dim",
+                                                    1));
+                    return created
+                            && succeeds(
+                                    "/upsert",
+                                    Map.of(
+                                            "database_name",
+                                            "probe",
+                                            "collection_name",
+                                            "rows",
+                                            "ids",
+                                            IntStream.range(0, 16).boxed().toList(),
+                                            "vectors",
+                                            Collections.nCopies(16, List.of(1.0))));
+                });
         return this;
     }
 

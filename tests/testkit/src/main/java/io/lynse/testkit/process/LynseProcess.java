@@ -155,11 +155,10 @@ public final class LynseProcess implements AutoCloseable {
     public void awaitReady(Api api) {
         await().atMost(START_TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
-                .until(
-                        () -> {
-                            assertAlive();
-                            return isReady(api);
-                        });
+                .until(() -> {
+                    assertAlive();
+                    return isReady(api);
+                });
     }
 
     /** Fails the test with the end of the output if the process has exited. */
@@ -188,12 +187,11 @@ public final class LynseProcess implements AutoCloseable {
     Duration cpuTime() {
         return process.info()
                 .totalCpuDuration()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        name
-                                                + " has exited, or this system does not report CPU"
-                                                + " time"));
+                .orElseThrow(() ->
+                        new AssertionError(
+                                name
+                                        + " has exited, or this system does not report CPU"
+                                        + " time"));
     }
 
     /** Sends SIGKILL and waits for the process to exit. */

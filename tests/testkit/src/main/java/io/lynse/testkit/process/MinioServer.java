@@ -87,11 +87,10 @@ public final class MinioServer implements AutoCloseable {
         await().atMost(START_TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            started.assertAlive();
-                            return api.get("/minio/health/cluster").status() == 200;
-                        });
+                .until(() -> {
+                    started.assertAlive();
+                    return api.get("/minio/health/cluster").status() == 200;
+                });
         return this;
     }
 

@@ -64,11 +64,8 @@ class ClusterBuilderIT {
 
     private ClusterBuilder builder() {
         return Cluster.builder(folder)
-                .places(
-                        count ->
-                                IntStream.rangeClosed(1, count)
-                                        .mapToObj(Node.Address::loopback)
-                                        .toList());
+                .places(count ->
+                        IntStream.rangeClosed(1, count).mapToObj(Node.Address::loopback).toList());
     }
 
     private JsonNode config() {

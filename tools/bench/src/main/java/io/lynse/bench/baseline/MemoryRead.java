@@ -62,12 +62,11 @@ public final class MemoryRead implements AutoCloseable {
                 MemorySegment slice =
                         memory.asSlice(from, i == threads - 1 ? memory.byteSize() - from : part);
                 sums.add(
-                        pool.submit(
-                                () -> {
-                                    long sum = 0;
-                                    for (int pass = 0; pass < count; pass++) sum += sum(slice);
-                                    return sum;
-                                }));
+                        pool.submit(() -> {
+                            long sum = 0;
+                            for (int pass = 0; pass < count; pass++) sum += sum(slice);
+                            return sum;
+                        }));
             }
             long sum = 0;
             for (Future<Long> one : sums) sum += get(one);

@@ -33,12 +33,11 @@ public final class CpuMeter {
         Duration used =
                 ProcessHandle.of(pid)
                         .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "cannot read the CPU time of process "
-                                                        + pid
-                                                        + ". Check --server-pids."));
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "cannot read the CPU time of process "
+                                                + pid
+                                                + ". Check --server-pids."));
         return used.toNanos() / 1e9;
     }
 }

@@ -56,13 +56,12 @@ final class LogTenant {
     Requests queries(List<PodLogs.LogQuery> queries, long startSeconds, long endSeconds) {
         List<String> routes =
                 IntStream.range(0, queries.size())
-                        .mapToObj(
-                                i ->
-                                        route(queries.get(i))
-                                                + "&start="
-                                                + (startSeconds - (long) i * STEP_SECONDS)
-                                                + "&end="
-                                                + endSeconds)
+                        .mapToObj(i ->
+                                route(queries.get(i))
+                                        + "&start="
+                                        + (startSeconds - (long) i * STEP_SECONDS)
+                                        + "&end="
+                                        + endSeconds)
                         .toList();
         return HttpConnection.calls(
                 "GET",

@@ -243,10 +243,8 @@ public final class MonthBenchCommand extends WorkloadCommand {
             sum +=
                     new String(get(target, "/metrics"), StandardCharsets.UTF_8)
                             .lines()
-                            .filter(
-                                    line ->
-                                            line.startsWith(name + " ")
-                                                    || line.startsWith(name + "{"))
+                            .filter(line ->
+                                    line.startsWith(name + " ") || line.startsWith(name + "{"))
                             .mapToDouble(line -> Double.parseDouble(line.replaceFirst(".* ", "")))
                             .sum();
         }

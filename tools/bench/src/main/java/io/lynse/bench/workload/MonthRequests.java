@@ -183,11 +183,10 @@ final class MonthRequests {
                     }
                     List<Long> expected =
                             newest.stream()
-                                    .flatMapToLong(
-                                            burst ->
-                                                    LongStream.range(
-                                                            burst.nanos() + firstLine,
-                                                            burst.nanos() + STREAM_LINES))
+                                    .flatMapToLong(burst ->
+                                            LongStream.range(
+                                                    burst.nanos() + firstLine,
+                                                    burst.nanos() + STREAM_LINES))
                                     .boxed()
                                     .toList();
                     WrongAnswerException.expect(
@@ -287,11 +286,8 @@ final class MonthRequests {
                                 "the number of bytes",
                                 response.required("bytes").asLong(),
                                 bursts.stream()
-                                        .filter(
-                                                burst ->
-                                                        burst.pod()
-                                                                .application()
-                                                                .equals(application))
+                                        .filter(burst ->
+                                                burst.pod().application().equals(application))
                                         .mapToLong(Burst::bytes)
                                         .sum()));
     }

@@ -187,12 +187,11 @@ final class PodLogs {
     /** Returns a push with one short line from each pod of the first application. */
     byte[] heartbeats(long epochSeconds) {
         return IntStream.range(0, AGENTS)
-                .mapToObj(
-                        pod ->
-                                "%s[\"%s\",\"still running\"]]}"
-                                        .formatted(
-                                                pods.get(pod).streamPrefix(),
-                                                epochSeconds * NANOS_PER_SECOND + pod))
+                .mapToObj(pod ->
+                        "%s[\"%s\",\"still running\"]]}"
+                                .formatted(
+                                        pods.get(pod).streamPrefix(),
+                                        epochSeconds * NANOS_PER_SECOND + pod))
                 .collect(Collectors.joining(",", "{\"streams\":[", "]}"))
                 .getBytes(StandardCharsets.UTF_8);
     }

@@ -67,10 +67,9 @@ final class Report {
             rows.add(values);
             String rest =
                     values.entrySet().stream()
-                            .filter(
-                                    value ->
-                                            !COLUMNS.contains(value.getKey())
-                                                    && !JSON_ONLY.contains(value.getKey()))
+                            .filter(value ->
+                                    !COLUMNS.contains(value.getKey())
+                                            && !JSON_ONLY.contains(value.getKey()))
                             .map(value -> "  " + value)
                             .collect(Collectors.joining());
             Object name = values.getOrDefault("name", "");

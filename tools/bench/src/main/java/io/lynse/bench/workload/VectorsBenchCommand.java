@@ -192,11 +192,8 @@ public final class VectorsBenchCommand extends WorkloadCommand {
                         SINGLE_ROWS, 1, i -> point.apply(Math.max(SINGLE_ID_MIN, data.rows()) + i)),
                 Arrays.stream(data.groundTruth(QdrantCollection.HITS, RECALL_QUERIES))
                         .limit(RECALL_QUERIES)
-                        .map(
-                                ids ->
-                                        IntStream.of(ids)
-                                                .mapToObj(id -> PointIdFactory.id(id))
-                                                .toList())
+                        .map(ids ->
+                                IntStream.of(ids).mapToObj(id -> PointIdFactory.id(id)).toList())
                         .toList());
     }
 

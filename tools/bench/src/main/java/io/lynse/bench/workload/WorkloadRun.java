@@ -135,12 +135,9 @@ final class WorkloadRun {
                     file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), Arena.ofAuto());
             all.load();
             return IntStream.range(1, offsets.size())
-                    .mapToObj(
-                            i ->
-                                    all.asSlice(
-                                                    offsets.get(i - 1),
-                                                    offsets.get(i) - offsets.get(i - 1))
-                                            .asByteBuffer())
+                    .mapToObj(i ->
+                            all.asSlice(offsets.get(i - 1), offsets.get(i) - offsets.get(i - 1))
+                                    .asByteBuffer())
                     .toList();
         }
     }

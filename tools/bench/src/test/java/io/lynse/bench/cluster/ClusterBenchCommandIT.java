@@ -33,13 +33,12 @@ class ClusterBenchCommandIT {
         int[] hits = Arrays.copyOf(truth[0], 7);
         String found = OK + "{\"params\":{\"items\":{\"ids\":" + Arrays.toString(hits) + "}}}";
         try (var server =
-                new ScriptedServer(
-                        route ->
-                                switch (route) {
-                                    case "/add_binary_ids" -> "HTTP/1.0 404 Not Found\r\n\r\n";
-                                    case "/search" -> found;
-                                    default -> loaded();
-                                })) {
+                new ScriptedServer(route ->
+                        switch (route) {
+                            case "/add_binary_ids" -> "HTTP/1.0 404 Not Found\r\n\r\n";
+                            case "/search" -> found;
+                            default -> loaded();
+                        })) {
             // The open loop has exactly one request, which is the first query.
             assertThat(
                             run(
@@ -63,11 +62,10 @@ class ClusterBenchCommandIT {
     @Test
     void failedWriteFailsTheRunAndCleansUp() throws IOException {
         try (var server =
-                new ScriptedServer(
-                        route ->
-                                route.equals("/add_binary_ids")
-                                        ? "HTTP/1.0 507 \r\n\r\ndisk full"
-                                        : loaded())) {
+                new ScriptedServer(route ->
+                        route.equals("/add_binary_ids")
+                                ? "HTTP/1.0 507 \r\n\r\ndisk full"
+                                : loaded())) {
             assertThat(run(server.url(), "--steps ingest")).isEqualTo(1);
             assertThat(err.toString()).contains("5 of 5 writes failed", "disk full");
             assertThat(server.routes).endsWith("/drop_database");

@@ -160,14 +160,9 @@ public final class Adoption {
                 .requiredAt("/data/indexes")
                 .valueStream()
                 .map(index -> index.path("name").stringValue())
-                .map(
-                        stream ->
-                                new StreamCopy(
-                                        source,
-                                        destination,
-                                        stream,
-                                        StreamCopy.WINDOW_EVENTS,
-                                        listener))
+                .map(stream ->
+                        new StreamCopy(
+                                source, destination, stream, StreamCopy.WINDOW_EVENTS, listener))
                 .toList();
     }
 

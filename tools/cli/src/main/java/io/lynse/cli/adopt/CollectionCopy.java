@@ -99,23 +99,20 @@ final class CollectionCopy {
             // A row that was deleted in the destination stays deleted, unless it was compacted.
             to.readInventory(true, (kind, id) -> present.add(item(kind, id)));
             if (total > 0) listener.onProgress(name, ROWS, 0, total);
-            from.readRows(
-                    page -> {
-                        copyRows(page, present);
-                        copyAttachments(page, present);
-                        copyByUpdate(page, present);
-                        if (total > 0) listener.onProgress(name, ROWS, rowsRead, total);
-                    });
-            from.readBlobKeys(
-                    key -> {
-                        if (!present.take(item(BLOBS, key))) copyBlob(key.stringValue());
-                    });
+            from.readRows(page -> {
+                copyRows(page, present);
+                copyAttachments(page, present);
+                copyByUpdate(page, present);
+                if (total > 0) listener.onProgress(name, ROWS, rowsRead, total);
+            });
+            from.readBlobKeys(key -> {
+                if (!present.take(item(BLOBS, key))) copyBlob(key.stringValue());
+            });
         }
         to.vectorFields()
-                .forEach(
-                        (field, chosen) -> {
-                            if (fields.containsKey(field)) copyIndex(fields.get(field), chosen);
-                        });
+                .forEach((field, chosen) -> {
+                    if (fields.containsKey(field)) copyIndex(fields.get(field), chosen);
+                });
         copyProperties();
         listener.onCollection(
                 name, rowsCopied, rowsRead - rowsCopied, stats.path("n_tombstoned").asLong());
@@ -143,16 +140,15 @@ final class CollectionCopy {
         }
         inDestination.keySet().forEach(kind -> inSource.putIfAbsent(kind, 0L));
         var comparisons = new ArrayList<Comparison>();
-        inSource.forEach(
-                (kind, count) ->
-                        comparisons.add(
-                                new Comparison(
-                                        name,
-                                        kind,
-                                        count,
-                                        inDestination.getOrDefault(kind, 0L),
-                                        missing.getOrDefault(kind, 0L),
-                                        0)));
+        inSource.forEach((kind, count) ->
+                comparisons.add(
+                        new Comparison(
+                                name,
+                                kind,
+                                count,
+                                inDestination.getOrDefault(kind, 0L),
+                                missing.getOrDefault(kind, 0L),
+                                0)));
         return comparisons;
     }
 
@@ -185,16 +181,15 @@ final class CollectionCopy {
 
     private void createFields(Map<String, JsonNode> fields) {
         Map<String, JsonNode> existing = to.vectorFields();
-        fields.forEach(
-                (field, definition) -> {
-                    if (existing.containsKey(field)) return;
-                    Map<String, Object> body = body(Map.of("field_name", field));
-                    body.put("dim", definition.path("dimension"));
-                    body.put("dtypes", definition.path("dtypes"));
-                    body.put("index_mode", definition.path("index_mode"));
-                    if (definition.has("multivector")) body.put("multivector", true);
-                    destination.call("/create_vector_field", body);
-                });
+        fields.forEach((field, definition) -> {
+            if (existing.containsKey(field)) return;
+            Map<String, Object> body = body(Map.of("field_name", field));
+            body.put("dim", definition.path("dimension"));
+            body.put("dtypes", definition.path("dtypes"));
+            body.put("index_mode", definition.path("index_mode"));
+            if (definition.has("multivector")) body.put("multivector", true);
+            destination.call("/create_vector_field", body);
+        });
     }
 
     private void copyRows(JsonNode page, HashCounts present) {

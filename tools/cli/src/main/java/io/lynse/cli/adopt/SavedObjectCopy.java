@@ -83,13 +83,12 @@ record SavedObjectCopy(Endpoint source, Endpoint destination, Adoption.Listener 
             listener.onWarning(subject, "the table has no columns, and was not copied");
         } else {
             JsonNode copy =
-                    destination.send(
-                            () ->
-                                    destination
-                                            .logs()
-                                            .putCsv(
-                                                    path + "?delimiter=%2C&header_line=1",
-                                                    csv.getBytes(UTF_8)));
+                    destination.send(() ->
+                            destination
+                                    .logs()
+                                    .putCsv(
+                                            path + "?delimiter=%2C&header_line=1",
+                                            csv.getBytes(UTF_8)));
             if (!copy.path("rows").equals(table.path("rows")))
                 listener.onWarning(
                         subject,

@@ -62,11 +62,10 @@ final class StreamCopy {
                         .asLong();
         var pass = new Pass();
         var batch = new Batch();
-        pass.run(
-                event -> {
-                    if (!batch.add(event, pass.inSource)) return;
-                    listener.onProgress(name, EVENTS, pass.inSource, Math.max(1, total));
-                });
+        pass.run(event -> {
+            if (!batch.add(event, pass.inSource)) return;
+            listener.onProgress(name, EVENTS, pass.inSource, Math.max(1, total));
+        });
         batch.send();
         if (total > 0) listener.onProgress(name, EVENTS, pass.inSource, total);
         listener.onStream(name, batch.stored, pass.inSource - pass.missing);

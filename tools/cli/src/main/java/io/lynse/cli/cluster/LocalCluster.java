@@ -97,11 +97,9 @@ public final class LocalCluster implements AutoCloseable {
     private static void prepareEnvironment(Map<String, String> environment) {
         environment
                 .keySet()
-                .removeIf(
-                        name ->
-                                name.equals("PORT")
-                                        || (name.startsWith("LYNSE_")
-                                                && !name.equals("LYNSE_JAVA_OPTS")));
+                .removeIf(name ->
+                        name.equals("PORT")
+                                || (name.startsWith("LYNSE_") && !name.equals("LYNSE_JAVA_OPTS")));
         environment.merge(
                 "LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
         environment.put("JAVA_HOME", System.getProperty("java.home"));

@@ -86,10 +86,9 @@ record CsvColumns(int id, List<Integer> vector, List<Integer> fields, Set<Intege
                         .flatMap(name -> named(header, name).stream())
                         .anyMatch(kept)
                 || series(header, kept).entrySet().stream()
-                        .anyMatch(
-                                series ->
-                                        USUAL_PREFIXES.contains(series.getKey())
-                                                && series.getValue().getFirst().number() <= 1);
+                        .anyMatch(series ->
+                                USUAL_PREFIXES.contains(series.getKey())
+                                        && series.getValue().getFirst().number() <= 1);
     }
 
     /** Returns a column that looks like the vector or one of its components, or -1. */
@@ -109,12 +108,10 @@ record CsvColumns(int id, List<Integer> vector, List<Integer> fields, Set<Intege
     /** Returns the columns with this name, or the column with the position {@code #N}. */
     static List<Integer> named(List<HeaderCell> header, String name) {
         return IntStream.range(0, header.size())
-                .filter(
-                        column ->
-                                name.equals("#" + (column + 1))
-                                        || (!header.get(column).literal()
-                                                && ColumnNames.matches(
-                                                        name, header.get(column).name())))
+                .filter(column ->
+                        name.equals("#" + (column + 1))
+                                || (!header.get(column).literal()
+                                        && ColumnNames.matches(name, header.get(column).name())))
                 .boxed()
                 .toList();
     }

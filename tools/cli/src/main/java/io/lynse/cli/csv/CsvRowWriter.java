@@ -79,9 +79,8 @@ public final class CsvRowWriter implements RowWriter {
         Fields fields = Objects.requireNonNullElse(row.fields(), Fields.EMPTY);
         ids.add(id);
         fields.toMap()
-                .forEach(
-                        (name, value) ->
-                                columns.computeIfAbsent(name, _ -> new ValueColumn()).add(value));
+                .forEach((name, value) ->
+                        columns.computeIfAbsent(name, _ -> new ValueColumn()).add(value));
         if (columns.size() > FIELDS_MAX) {
             throw new IOException(
                     "the rows have more than " + FIELDS_MAX + " field names. Export as JSON Lines");
@@ -128,11 +127,8 @@ public final class CsvRowWriter implements RowWriter {
                 };
         cells.add(inferred ? "id" : "id:" + ids.type().label());
         if (withVectors) cells.add("vector");
-        columns.forEach(
-                (name, column) ->
-                        cells.add(
-                                HeaderCell.ofField(
-                                        name, column.type(), column.needsDeclaration())));
+        columns.forEach((name, column) ->
+                cells.add(HeaderCell.ofField(name, column.type(), column.needsDeclaration())));
         return cells;
     }
 
@@ -142,9 +138,8 @@ public final class CsvRowWriter implements RowWriter {
         String vector = new String(in.readNBytes(in.readInt()), StandardCharsets.US_ASCII);
         if (withVectors) cells.add(vector);
         Map<String, @Nullable Object> fields = Fields.trusted(in.readNBytes(in.readInt())).toMap();
-        columns.forEach(
-                (name, column) ->
-                        cells.add(fields.containsKey(name) ? column.cell(fields.get(name)) : ""));
+        columns.forEach((name, column) ->
+                cells.add(fields.containsKey(name) ? column.cell(fields.get(name)) : ""));
         return cells;
     }
 

@@ -281,10 +281,8 @@ final class CsvTable {
         boolean integers = stored.stream().anyMatch(JsonNode::isNumber);
         if (integers
                 && stored.stream()
-                        .anyMatch(
-                                id ->
-                                        id.isString()
-                                                && ColumnProfile.isIntegerId(id.stringValue()))) {
+                        .anyMatch(id ->
+                                id.isString() && ColumnProfile.isIntegerId(id.stringValue()))) {
             throw text.error(
                     Math.max(1, header.line()),
                     "the collection has both integer ids and text ids of digits. Name the column '%1$s:number' or '%1$s:text'."

@@ -52,26 +52,24 @@ public final class DecimalColumns {
                         numeric.values().stream()
                                 .filter(each -> !each.mayHaveLists(delimiter))
                                 .toList());
-        numeric.forEach(
-                (column, profile) -> {
-                    String name = names.getOrDefault(column, "");
-                    DecimalMark mark =
-                            given != null || profile.mayHaveLists(delimiter)
-                                    ? given
-                                    : profile.mark(file, delimiter);
-                    if (mark != null) {
-                        // Without evidence, a later 1,234 must not become 1234.
-                        if (given != null
-                                || mark == DecimalMark.COMMA
-                                || file.contains(NumberForm.POINT)) marks.put(column, mark);
-                    } else {
-                        warnings.accept(
-                                ("the decimal mark of column %s is ambiguous, so its values are"
-                                                + " stored as they are written. To convert them,"
-                                                + " pass --decimal point or --decimal comma.")
-                                        .formatted(quote(name)));
-                    }
-                });
+        numeric.forEach((column, profile) -> {
+            String name = names.getOrDefault(column, "");
+            DecimalMark mark =
+                    given != null || profile.mayHaveLists(delimiter)
+                            ? given
+                            : profile.mark(file, delimiter);
+            if (mark != null) {
+                // Without evidence, a later 1,234 must not become 1234.
+                if (given != null || mark == DecimalMark.COMMA || file.contains(NumberForm.POINT))
+                    marks.put(column, mark);
+            } else {
+                warnings.accept(
+                        ("the decimal mark of column %s is ambiguous, so its values are"
+                                        + " stored as they are written. To convert them,"
+                                        + " pass --decimal point or --decimal comma.")
+                                .formatted(quote(name)));
+            }
+        });
     }
 
     /** Returns the value of a cell. */

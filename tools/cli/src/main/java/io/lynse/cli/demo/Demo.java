@@ -172,10 +172,9 @@ final class Demo {
             }
             while (!waiting.isEmpty()) {
                 cluster.firstExit()
-                        .ifPresent(
-                                exit -> {
-                                    throw new CommandFailedException(exit.description());
-                                });
+                        .ifPresent(exit -> {
+                            throw new CommandFailedException(exit.description());
+                        });
                 long seconds = (System.nanoTime() - start) / 1_000_000_000;
                 if (seconds > STARTUP_TIMEOUT.toSeconds()) {
                     throw new CommandFailedException(

@@ -125,13 +125,10 @@ public final class DemoCommand implements Callable<Integer> {
     private static RuntimeException withNodeExit(RuntimeException failure, LocalCluster cluster) {
         if (failure instanceof CommandFailedException) return failure;
         return cluster.firstExit()
-                .<RuntimeException>map(
-                        exit ->
-                                new CommandFailedException(
-                                        failure.getMessage()
-                                                + System.lineSeparator()
-                                                + exit.description(),
-                                        failure))
+                .<RuntimeException>map(exit ->
+                        new CommandFailedException(
+                                failure.getMessage() + System.lineSeparator() + exit.description(),
+                                failure))
                 .orElse(failure);
     }
 }

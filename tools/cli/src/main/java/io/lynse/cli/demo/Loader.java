@@ -61,16 +61,15 @@ final class Loader {
             List<Future<?>> connections = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) {
                 connections.add(
-                        threads.submit(
-                                () -> {
-                                    for (RowChunk chunk = next(reader);
-                                            chunk != null;
-                                            chunk = next(reader)) {
-                                        send(dataset.dim(), chunk);
-                                        acknowledged.accept(rows.addAndGet(chunk.rows()));
-                                    }
-                                    return null;
-                                }));
+                        threads.submit(() -> {
+                            for (RowChunk chunk = next(reader);
+                                    chunk != null;
+                                    chunk = next(reader)) {
+                                send(dataset.dim(), chunk);
+                                acknowledged.accept(rows.addAndGet(chunk.rows()));
+                            }
+                            return null;
+                        }));
             }
             awaitAll(connections);
         }

@@ -66,12 +66,10 @@ final class LogDemo {
     /** Returns a copy of a row whose fractions have at most two decimals. */
     static JsonNode rounded(JsonNode row) {
         ObjectNode copy = JsonNodeFactory.instance.objectNode();
-        row.forEachEntry(
-                (column, value) -> {
-                    if (value.isDouble())
-                        copy.put(column, Math.rint(value.doubleValue() * 100) / 100);
-                    else copy.set(column, value);
-                });
+        row.forEachEntry((column, value) -> {
+            if (value.isDouble()) copy.put(column, Math.rint(value.doubleValue() * 100) / 100);
+            else copy.set(column, value);
+        });
         return copy;
     }
 

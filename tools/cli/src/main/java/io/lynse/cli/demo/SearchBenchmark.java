@@ -65,16 +65,14 @@ final class SearchBenchmark {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<? extends Future<?>> connections =
                     IntStream.range(0, CONNECTIONS)
-                            .mapToObj(
-                                    i ->
-                                            threads.submit(
-                                                    () -> {
-                                                        for (int query = next.getAndIncrement();
-                                                                query < queries.count();
-                                                                query = next.getAndIncrement()) {
-                                                            search(query);
-                                                        }
-                                                    }))
+                            .mapToObj(i ->
+                                    threads.submit(() -> {
+                                        for (int query = next.getAndIncrement();
+                                                query < queries.count();
+                                                query = next.getAndIncrement()) {
+                                            search(query);
+                                        }
+                                    }))
                             .toList();
             for (Future<?> connection : connections) connection.get();
         } catch (ExecutionException failed) {

@@ -82,9 +82,8 @@ final class TimeColumns {
     boolean hasNamedTime() {
         if (!options.timeFields.isEmpty() && names.containsAll(options.timeFields)) return true;
         return usuallyNamed().stream()
-                .anyMatch(
-                        column ->
-                                mostly(column, isTime.or(TimeValues::isClock)) || sample.isEmpty());
+                .anyMatch(column ->
+                        mostly(column, isTime.or(TimeValues::isClock)) || sample.isEmpty());
     }
 
     /** Returns whether some column has only numbers or only times, as text with commas has not. */
@@ -189,11 +188,9 @@ final class TimeColumns {
                                 quote(values.getFirst()),
                                 quote(names.get(columns.getFirst())),
                                 best.stream()
-                                        .map(
-                                                order ->
-                                                        "--date-order "
-                                                                + order.name()
-                                                                        .toLowerCase(Locale.ROOT))
+                                        .map(order ->
+                                                "--date-order "
+                                                        + order.name().toLowerCase(Locale.ROOT))
                                         .collect(Collectors.joining(" or "))));
     }
 

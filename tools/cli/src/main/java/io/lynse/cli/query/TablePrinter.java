@@ -76,11 +76,10 @@ public final class TablePrinter implements RowPrinter {
 
     private String line(UnaryOperator<String> cellOfColumn) {
         var line = new StringBuilder();
-        widths.forEach(
-                (column, width) -> {
-                    String cell = cellOfColumn.apply(column);
-                    line.append(cell).repeat(' ', Math.max(0, width - width(cell)) + 2);
-                });
+        widths.forEach((column, width) -> {
+            String cell = cellOfColumn.apply(column);
+            line.append(cell).repeat(' ', Math.max(0, width - width(cell)) + 2);
+        });
         return line.toString().stripTrailing();
     }
 

@@ -36,14 +36,13 @@ final class ClusterSummary {
             }
         }
         info.path("collections")
-                .forEachEntry(
-                        (name, collection) ->
-                                lines.add(
-                                        "collection %s, dimension %s, index %s"
-                                                .formatted(
-                                                        name,
-                                                        text(collection, "dim"),
-                                                        text(collection, "index_mode"))));
+                .forEachEntry((name, collection) ->
+                        lines.add(
+                                "collection %s, dimension %s, index %s"
+                                        .formatted(
+                                                name,
+                                                text(collection, "dim"),
+                                                text(collection, "index_mode"))));
         return lines;
     }
 

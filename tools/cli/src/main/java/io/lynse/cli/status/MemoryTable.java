@@ -19,10 +19,8 @@ final class MemoryTable {
     static OptionalDouble usedFraction(JsonNode memory) {
         return memory.valueStream()
                 .filter(region -> region.path("max_bytes").asLong(0) > 0)
-                .mapToDouble(
-                        region ->
-                                region.path("used_bytes").asDouble(0)
-                                        / region.path("max_bytes").asLong(0))
+                .mapToDouble(region ->
+                        region.path("used_bytes").asDouble(0) / region.path("max_bytes").asLong(0))
                 .max();
     }
 

@@ -185,9 +185,8 @@ record StatusSample(
     List<String> groupsAwaitingReplicas() {
         List<JsonNode> copying =
                 problems().stream()
-                        .filter(
-                                problem ->
-                                        problem.path("code").asString("").equals("replica_copying"))
+                        .filter(problem ->
+                                problem.path("code").asString("").equals("replica_copying"))
                         .flatMap(problem -> problem.path("groups").valueStream())
                         .toList();
         int factor = status.path("replication_factor").asInt(1);

@@ -165,12 +165,10 @@ final class StatusScreen {
         groups.stream()
                 .filter(group -> group.level() != HealthLevel.HEALTHY)
                 .sorted(Comparator.comparing(GroupCondition::level).reversed())
-                .forEach(
-                        group ->
-                                namesByFault
-                                        .computeIfAbsent(
-                                                group.description(), _ -> new ArrayList<>())
-                                        .add(group.name()));
+                .forEach(group ->
+                        namesByFault
+                                .computeIfAbsent(group.description(), _ -> new ArrayList<>())
+                                .add(group.name()));
         var faults = new ArrayList<String>();
         namesByFault.forEach((fault, names) -> faults.add("  " + names(names) + ": " + fault));
         var lines = new ArrayList<String>();

@@ -67,15 +67,14 @@ final class FolderImport {
                         stored.getOrDefault(path, Map.of()),
                         () -> progress.update(done, paths.size()));
             }
-            stored.forEach(
-                    (path, chunks) -> {
-                        if (!folder.isRemoved(path)) return;
-                        if (prune) deleteFrom(store, path, chunks.keySet(), 0);
-                        else
-                            progress.warn(
-                                    TerminalText.escape(path)
-                                            + " was removed. Pass --prune to delete its chunks.");
-                    });
+            stored.forEach((path, chunks) -> {
+                if (!folder.isRemoved(path)) return;
+                if (prune) deleteFrom(store, path, chunks.keySet(), 0);
+                else
+                    progress.warn(
+                            TerminalText.escape(path)
+                                    + " was removed. Pass --prune to delete its chunks.");
+            });
             store.flush();
         } catch (HttpStatusException | LynseUnreachable failure) {
             progress.warn("the import is incomplete. Run the command again to continue.");

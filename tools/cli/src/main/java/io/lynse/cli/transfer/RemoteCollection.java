@@ -72,11 +72,10 @@ final class RemoteCollection {
     void write(WriteBatch batch, long firstFreeId) {
         WriteBatch.Request request = batch.encode(target, firstFreeId);
         String key = UUID.randomUUID().toString();
-        retrying(
-                () -> {
-                    client.write(request.path(), request.contentType(), request.body(), key);
-                    return true;
-                });
+        retrying(() -> {
+            client.write(request.path(), request.contentType(), request.body(), key);
+            return true;
+        });
     }
 
     JsonNode call(String path, Map<String, ?> parameters) {

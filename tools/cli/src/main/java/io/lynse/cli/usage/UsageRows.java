@@ -28,11 +28,10 @@ final class UsageRows {
     /** Returns the name and size of the largest entries. An unknown size may be the largest. */
     static List<JsonNode> largest(JsonNode entries, int limit) {
         Comparator<JsonNode> bySize =
-                Comparator.comparingLong(
-                        entry ->
-                                entry.hasNonNull("stored_bytes")
-                                        ? entry.path("stored_bytes").asLong()
-                                        : Long.MAX_VALUE);
+                Comparator.comparingLong(entry ->
+                        entry.hasNonNull("stored_bytes")
+                                ? entry.path("stored_bytes").asLong()
+                                : Long.MAX_VALUE);
         return entries.valueStream()
                 .sorted(bySize.reversed())
                 .limit(limit)

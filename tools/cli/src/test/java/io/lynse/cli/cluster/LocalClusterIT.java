@@ -149,10 +149,9 @@ class LocalClusterIT {
             assertThat(nodes).allMatch(ProcessHandle::isAlive);
             parent.destroyForcibly();
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    nodes.stream().noneMatch(ProcessHandle::isAlive)
-                                            && Files.notExists(data));
+                    .until(() ->
+                            nodes.stream().noneMatch(ProcessHandle::isAlive)
+                                    && Files.notExists(data));
         } finally {
             parent.destroyForcibly();
         }

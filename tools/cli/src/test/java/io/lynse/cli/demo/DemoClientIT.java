@@ -101,10 +101,8 @@ class DemoClientIT {
                                 400,
                                 "{\"error\":\"external id 7 already"
                                         + " exists\",\"code\":\"invalid_argument\"}"));
-        assertThatThrownBy(
-                        () ->
-                                new Loader(client, TARGET)
-                                        .load(DatasetDirectory.open(SAMPLE), rows -> {}))
+        assertThatThrownBy(() ->
+                        new Loader(client, TARGET).load(DatasetDirectory.open(SAMPLE), rows -> {}))
                 .isInstanceOf(HttpStatusException.class)
                 .hasMessage("/add_binary_ids returned HTTP 400: external id 7 already exists");
     }

@@ -168,11 +168,8 @@ class InputPumpTest {
     @Test
     void truncatedGzipFailsAfterItsCompleteLines() throws Exception {
         byte[] whole = gzip("a\nb\npartial".getBytes(UTF_8));
-        assertThatThrownBy(
-                        () ->
-                                pump(
-                                        new ByteArrayInputStream(
-                                                Arrays.copyOf(whole, whole.length - 6))))
+        assertThatThrownBy(() ->
+                        pump(new ByteArrayInputStream(Arrays.copyOf(whole, whole.length - 6))))
                 .isInstanceOf(EOFException.class);
         assertThat(sent()).isEqualTo("a\nb\n");
     }
@@ -189,11 +186,10 @@ class InputPumpTest {
         Pipe pipe = Pipe.open();
         var received = new LinkedBlockingQueue<Batch>();
         var pump =
-                new FutureTask<>(
-                        () -> {
-                            pump(Channels.newInputStream(pipe.source()), received::add);
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    pump(Channels.newInputStream(pipe.source()), received::add);
+                    return true;
+                });
         Thread.ofPlatform().daemon().start(pump);
         try (var sink = pipe.sink()) {
             sink.write(ByteBuffer.wrap("a\nsec".getBytes(UTF_8)));

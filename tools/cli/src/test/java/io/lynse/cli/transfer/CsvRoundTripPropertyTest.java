@@ -125,10 +125,9 @@ class CsvRoundTripPropertyTest {
         }
         try (var records = CsvReader.builder().ofCsvRecord(text)) {
             assertThat(records.stream().flatMap(record -> record.getFields().stream()))
-                    .noneMatch(
-                            cell ->
-                                    cell.matches("(?s)\\s*[-=+@].*")
-                                            && !cell.matches("-[0-9.]+(E-?[0-9]+)?"));
+                    .noneMatch(cell ->
+                            cell.matches("(?s)\\s*[-=+@].*")
+                                    && !cell.matches("-[0-9.]+(E-?[0-9]+)?"));
         }
     }
 

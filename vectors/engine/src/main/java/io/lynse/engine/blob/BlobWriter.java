@@ -79,15 +79,14 @@ public final class BlobWriter {
     }
 
     private static int[] storedChunks(Collection companion, List<Change> changes) {
-        return companion.inspect(
-                view -> {
-                    var chunks = new BlobChunks(view);
-                    var counts = new int[changes.size()];
-                    for (int i = 0; i < counts.length; i++) {
-                        while (chunks.exists(changes.get(i).key(), counts[i])) counts[i]++;
-                    }
-                    return counts;
-                });
+        return companion.inspect(view -> {
+            var chunks = new BlobChunks(view);
+            var counts = new int[changes.size()];
+            for (int i = 0; i < counts.length; i++) {
+                while (chunks.exists(changes.get(i).key(), counts[i])) counts[i]++;
+            }
+            return counts;
+        });
     }
 
     /** Writes the chunks of the contents, and empties the remaining stored chunks. */

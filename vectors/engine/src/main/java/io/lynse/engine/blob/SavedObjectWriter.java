@@ -44,13 +44,12 @@ public final class SavedObjectWriter {
     }
 
     private static long version(Collection objects, String key) {
-        return objects.inspect(
-                view -> {
-                    try (RequestMemory memory = RequestMemory.unbounded()) {
-                        return BlobReader.read(view, key, VERSION, memory)
-                                .map(SavedObjectChange::versionOf)
-                                .orElse(SavedObjectChange.ABSENT);
-                    }
-                });
+        return objects.inspect(view -> {
+            try (RequestMemory memory = RequestMemory.unbounded()) {
+                return BlobReader.read(view, key, VERSION, memory)
+                        .map(SavedObjectChange::versionOf)
+                        .orElse(SavedObjectChange.ABSENT);
+            }
+        });
     }
 }

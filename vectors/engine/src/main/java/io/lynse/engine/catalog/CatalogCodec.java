@@ -90,10 +90,8 @@ public final class CatalogCodec {
         var skipped =
                 SkippedIds.of(
                         state.getSkippedCollectionIdsList().stream()
-                                .map(
-                                        range ->
-                                                new SkippedIds.Range(
-                                                        range.getStart(), range.getEnd()))
+                                .map(range ->
+                                        new SkippedIds.Range(range.getStart(), range.getEnd()))
                                 .toList());
         CatalogImage image =
                 CatalogImage.of(

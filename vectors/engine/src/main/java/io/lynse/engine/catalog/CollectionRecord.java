@@ -105,46 +105,43 @@ public record CollectionRecord(
     }
 
     public CollectionRecord withDimension(int dimension, Lsn lsn) {
-        return edit(
-                copy -> {
-                    copy.info =
-                            new CollectionInfo(
-                                    info.id(),
-                                    info.name(),
-                                    dimension,
-                                    info.elementType(),
-                                    info.description(),
-                                    info.indexMode());
-                    copy.dimensionFixed = lsn;
-                });
+        return edit(copy -> {
+            copy.info =
+                    new CollectionInfo(
+                            info.id(),
+                            info.name(),
+                            dimension,
+                            info.elementType(),
+                            info.description(),
+                            info.indexMode());
+            copy.dimensionFixed = lsn;
+        });
     }
 
     public CollectionRecord withDescription(String description) {
-        return edit(
-                copy ->
-                        copy.info =
-                                new CollectionInfo(
-                                        info.id(),
-                                        info.name(),
-                                        info.dimension(),
-                                        info.elementType(),
-                                        description,
-                                        info.indexMode()));
+        return edit(copy ->
+                copy.info =
+                        new CollectionInfo(
+                                info.id(),
+                                info.name(),
+                                info.dimension(),
+                                info.elementType(),
+                                description,
+                                info.indexMode()));
     }
 
     public CollectionRecord withIndex(@Nullable IndexMode mode, IndexParameters parameters) {
-        return edit(
-                copy -> {
-                    copy.info =
-                            new CollectionInfo(
-                                    info.id(),
-                                    info.name(),
-                                    info.dimension(),
-                                    info.elementType(),
-                                    info.description(),
-                                    mode);
-                    copy.indexParameters = parameters;
-                });
+        return edit(copy -> {
+            copy.info =
+                    new CollectionInfo(
+                            info.id(),
+                            info.name(),
+                            info.dimension(),
+                            info.elementType(),
+                            info.description(),
+                            mode);
+            copy.indexParameters = parameters;
+        });
     }
 
     CollectionRecord withAliases(List<String> names) {
@@ -171,16 +168,15 @@ public record CollectionRecord(
     }
 
     CollectionRecord visible() {
-        return edit(
-                copy ->
-                        copy.info =
-                                new CollectionInfo(
-                                        info.id(),
-                                        info.name().visible(),
-                                        info.dimension(),
-                                        info.elementType(),
-                                        info.description(),
-                                        info.indexMode()));
+        return edit(copy ->
+                copy.info =
+                        new CollectionInfo(
+                                info.id(),
+                                info.name().visible(),
+                                info.dimension(),
+                                info.elementType(),
+                                info.description(),
+                                info.indexMode()));
     }
 
     private CollectionRecord edit(Consumer<Builder> change) {

@@ -130,12 +130,11 @@ public final class CollectionCodes {
         var waiter = new CompletableFuture<IndexState>();
         waiters.put(waiter, UNFLUSHED);
         if (isClosed) close();
-        afterFlush.execute(
-                () -> {
-                    Coverage coverage = coverage();
-                    waiters.replace(waiter, coverage.indexed + coverage.pending);
-                    completeWaiters();
-                });
+        afterFlush.execute(() -> {
+            Coverage coverage = coverage();
+            waiters.replace(waiter, coverage.indexed + coverage.pending);
+            completeWaiters();
+        });
         return waiter;
     }
 
@@ -166,13 +165,11 @@ public final class CollectionCodes {
     }
 
     private void completeWaiters() {
-        waiters.forEach(
-                (waiter, target) -> {
-                    Coverage coverage = coverage();
-                    if (target != UNFLUSHED
-                            && (coverage.pending == 0 || coverage.indexed >= target))
-                        complete(waiter, state(coverage, false));
-                });
+        waiters.forEach((waiter, target) -> {
+            Coverage coverage = coverage();
+            if (target != UNFLUSHED && (coverage.pending == 0 || coverage.indexed >= target))
+                complete(waiter, state(coverage, false));
+        });
     }
 
     private void complete(CompletableFuture<IndexState> waiter, IndexState state) {

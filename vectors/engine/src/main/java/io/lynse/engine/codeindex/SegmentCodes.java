@@ -111,10 +111,8 @@ public final class SegmentCodes implements SegmentIndexes {
                 missing(),
                 key -> {
                     try (var checkpoint =
-                            new BuildCheckpoint(
-                                    () ->
-                                            work.isCancelled().getAsBoolean()
-                                                    || !wanted().contains(key))) {
+                            new BuildCheckpoint(() ->
+                                    work.isCancelled().getAsBoolean() || !wanted().contains(key))) {
                         fileOf(key).write(work.segment(), checkpoint);
                     }
                     load(key);

@@ -506,14 +506,13 @@ public final class Collection implements AutoCloseable {
      * reopened.
      */
     public void requestIndex(GraphRequest requestedIndex) {
-        state.run(
-                () -> {
-                    // Flush first, so that the build covers all rows.
-                    if (requestedIndex.hasLinks()) state.flushAll();
-                    state.flushCycle().hasGraph(requestedIndex.hasLinks());
-                    index.request(requestedIndex, state.latest().reader());
-                    files.writer().maybeMerge();
-                });
+        state.run(() -> {
+            // Flush first, so that the build covers all rows.
+            if (requestedIndex.hasLinks()) state.flushAll();
+            state.flushCycle().hasGraph(requestedIndex.hasLinks());
+            index.request(requestedIndex, state.latest().reader());
+            files.writer().maybeMerge();
+        });
     }
 
     /**
@@ -610,12 +609,11 @@ public final class Collection implements AutoCloseable {
         Collection collection = opened.get();
         if (collection == null) return;
         collection.state.flushCycle().refresh();
-        collection.state.run(
-                () -> {
-                    // A failed merge also changes the index state.
-                    collection.index.onReaderPublished(collection.state.latest().reader());
-                    collection.files.writer().maybeMerge();
-                });
+        collection.state.run(() -> {
+            // A failed merge also changes the index state.
+            collection.index.onReaderPublished(collection.state.latest().reader());
+            collection.files.writer().maybeMerge();
+        });
     }
 
     /** Returns the counts as of the last applied entry. Call only from the apply thread. */

@@ -89,16 +89,14 @@ final class CollectionIndex {
      * Like {@link #built}, for the code indexes. They cover only segments, so a flush comes first.
      */
     CompletableFuture<IndexState> codesBuilt(Runnable flush) {
-        return codes.built(
-                next ->
-                        scheduler.submitFlush(
-                                () -> {
-                                    try {
-                                        flush.run();
-                                    } finally {
-                                        next.run();
-                                    }
-                                }));
+        return codes.built(next ->
+                scheduler.submitFlush(() -> {
+                    try {
+                        flush.run();
+                    } finally {
+                        next.run();
+                    }
+                }));
     }
 
     private IndexState graphState() {

@@ -352,10 +352,9 @@ final class CollectionState implements FlushCycle.Owner {
             }
             return scrub.run(reader, rowDimension, elementType);
         } catch (CorruptIndexException corruption) {
-            run(
-                    () -> {
-                        throw corruption;
-                    });
+            run(() -> {
+                throw corruption;
+            });
             return false;
         } catch (IOException | AlreadyClosedException unreadable) {
             if (failure == null) {
@@ -366,16 +365,14 @@ final class CollectionState implements FlushCycle.Owner {
             }
             return false;
         } catch (InternalError unreadable) {
-            run(
-                    () -> {
-                        throw new MappedReadException(unreadable);
-                    });
+            run(() -> {
+                throw new MappedReadException(unreadable);
+            });
             return false;
         } catch (RuntimeException decodeFailure) { // Decoding corrupt data can throw any exception.
-            run(
-                    () -> {
-                        throw decodeFailure;
-                    });
+            run(() -> {
+                throw decodeFailure;
+            });
             return false;
         } finally {
             releaseReader(reader);
@@ -386,10 +383,9 @@ final class CollectionState implements FlushCycle.Owner {
         try {
             reader.decRef();
         } catch (IOException cause) {
-            run(
-                    () -> {
-                        throw cause;
-                    });
+            run(() -> {
+                throw cause;
+            });
         }
     }
 

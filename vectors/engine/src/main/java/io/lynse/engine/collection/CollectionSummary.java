@@ -64,11 +64,10 @@ record CollectionSummary(
     private static long finish(MessageDigest digest, CollectionProperties properties) {
         properties
                 .values()
-                .forEach(
-                        (key, value) -> {
-                            add(digest, key);
-                            add(digest, value);
-                        });
+                .forEach((key, value) -> {
+                    add(digest, key);
+                    add(digest, value);
+                });
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 

@@ -27,16 +27,14 @@ final class CommitCycle {
     /** See {@link Collection#prepareCommit}. */
     void prepare(Lsn upTo) {
         syncAhead();
-        state.run(
-                () -> {
-                    if (!commits.needsCommit(state.applied())) return;
-                    RowTable rows = state.flushAll();
-                    // Opening the collection would reject such a commit as corrupt.
-                    assert rows == null || rows.segments().has(rows.counts()) : rows.counts();
-                    commits.prepare(
-                            upTo.compareTo(state.applied()) > 0 ? upTo : state.applied(),
-                            state.counts());
-                });
+        state.run(() -> {
+            if (!commits.needsCommit(state.applied())) return;
+            RowTable rows = state.flushAll();
+            // Opening the collection would reject such a commit as corrupt.
+            assert rows == null || rows.segments().has(rows.counts()) : rows.counts();
+            commits.prepare(
+                    upTo.compareTo(state.applied()) > 0 ? upTo : state.applied(), state.counts());
+        });
     }
 
     void finish() {
@@ -56,21 +54,19 @@ final class CommitCycle {
 
     /** See {@link Collection#isCommitted}. */
     boolean isCommitted() {
-        return state.withLock(
-                () ->
-                        state.isOpen()
-                                && commits.hasAllRows(state.applied())
-                                && !commits.hasReplacedSegments());
+        return state.withLock(() ->
+                state.isOpen()
+                        && commits.hasAllRows(state.applied())
+                        && !commits.hasReplacedSegments());
     }
 
     /** See {@link Collection#viewOfCommit}. */
     @Nullable ReadView viewOf(long generation) {
         var view = new AtomicReference<@Nullable ReadView>();
-        state.run(
-                () -> {
-                    if (commits.hasAllRows(state.applied()) && files.generation() == generation)
-                        view.set(state.view());
-                });
+        state.run(() -> {
+            if (commits.hasAllRows(state.applied()) && files.generation() == generation)
+                view.set(state.view());
+        });
         return view.get();
     }
 
@@ -100,10 +96,9 @@ final class CommitCycle {
         try (written) {
             files.sync(written.reader());
         } catch (IOException | RuntimeException cause) {
-            state.run(
-                    () -> {
-                        throw cause; // Ignored if the collection was closed concurrently.
-                    });
+            state.run(() -> {
+                throw cause; // Ignored if the collection was closed concurrently.
+            });
         }
     }
 }

@@ -77,13 +77,12 @@ record CommitFiles(long generation, long modifiedNanos, List<Item> items) {
 
     List<CheckpointFile> withPrefix(String prefix) {
         return items.stream()
-                .map(
-                        item ->
-                                new CheckpointFile(
-                                        prefix + item.name,
-                                        item.bytes,
-                                        item.bytes - Long.BYTES,
-                                        item.crc32))
+                .map(item ->
+                        new CheckpointFile(
+                                prefix + item.name,
+                                item.bytes,
+                                item.bytes - Long.BYTES,
+                                item.crc32))
                 .toList();
     }
 }

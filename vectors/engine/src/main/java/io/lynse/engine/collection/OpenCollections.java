@@ -382,10 +382,9 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         for (Dropped candidate : List.copyOf(dropped)) {
             boolean isRetained =
                     retained.stream()
-                            .anyMatch(
-                                    lsn ->
-                                            candidate.created.compareTo(lsn) <= 0
-                                                    && lsn.compareTo(candidate.lsn) < 0);
+                            .anyMatch(lsn ->
+                                    candidate.created.compareTo(lsn) <= 0
+                                            && lsn.compareTo(candidate.lsn) < 0);
             if (isRetained || candidate.lsn.compareTo(persisted) > 0) continue;
             delete(candidate.directory);
             dropped.remove(candidate);

@@ -94,10 +94,9 @@ final class SegmentEraser {
         return phase == Erasure.Phase.REWRITING
                 && reader.leaves().stream()
                         .map(leaf -> (SegmentReader) leaf.reader())
-                        .noneMatch(
-                                each ->
-                                        bound.requiresRewrite(
-                                                each.getSegmentInfo(), each.numDeletedDocs()));
+                        .noneMatch(each ->
+                                bound.requiresRewrite(
+                                        each.getSegmentInfo(), each.numDeletedDocs()));
     }
 
     /** Advances the phase according to the last commit and the files in the directory. */
@@ -114,10 +113,8 @@ final class SegmentEraser {
         // Lucene's directory hides the index files and the graph files.
         try (Stream<Path> files = Files.list(path)) {
             if (files.map(file -> ErasureBound.segmentNumber(file.getFileName().toString()))
-                    .allMatch(
-                            segment ->
-                                    segment >= bound.nextSegment()
-                                            || cleanSegments.contains(segment)))
+                    .allMatch(segment ->
+                            segment >= bound.nextSegment() || cleanSegments.contains(segment)))
                 phase = Erasure.Phase.DONE;
         }
     }

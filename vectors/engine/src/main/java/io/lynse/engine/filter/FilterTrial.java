@@ -37,13 +37,11 @@ public final class FilterTrial {
             throws IOException {
         long nanosMax = deadline.control().cpuNanos() + TIME_MAX.toNanos();
         Filter.Matcher matcher = filter.matcher(deadline);
-        matcher.onProgress(
-                () -> {
-                    if (matcher.evaluationSteps() > STEPS_MAX
-                            && deadline.control().cpuNanos() > nanosMax) {
-                        throw CostlyFilter.refusal();
-                    }
-                });
+        matcher.onProgress(() -> {
+            if (matcher.evaluationSteps() > STEPS_MAX && deadline.control().cpuNanos() > nanosMax) {
+                throw CostlyFilter.refusal();
+            }
+        });
         var finder = new RowFinder(view);
         PartRows[] parts = view.parts().stream().map(ViewPart::rows).toArray(PartRows[]::new);
         for (int i = 0; i < ids.size(); i++) {

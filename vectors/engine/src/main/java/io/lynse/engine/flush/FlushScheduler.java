@@ -114,15 +114,13 @@ public final class FlushScheduler implements AutoCloseable {
      * everything.
      */
     public void submit(Runnable flush) {
-        tasks.execute(
-                () -> {
-                    if (diskFull.getAsBoolean()) {
-                        tasks.schedule(
-                                () -> submit(flush), Duration.ofMillis(DISK_FULL_RETRY_MILLIS));
-                    } else {
-                        flush.run();
-                    }
-                });
+        tasks.execute(() -> {
+            if (diskFull.getAsBoolean()) {
+                tasks.schedule(() -> submit(flush), Duration.ofMillis(DISK_FULL_RETRY_MILLIS));
+            } else {
+                flush.run();
+            }
+        });
     }
 
     public void submitAfterDelay(Runnable flush) {

@@ -140,10 +140,9 @@ public final class MemtableBudget {
     /** Returns the holders whose size is at least the average. The result is never empty. */
     private List<Holder> largest() {
         var largest = new ArrayList<Holder>();
-        sizes.forEach(
-                (holder, size) -> {
-                    if (size.bytes >= used / sizes.size()) largest.add(holder);
-                });
+        sizes.forEach((holder, size) -> {
+            if (size.bytes >= used / sizes.size()) largest.add(holder);
+        });
         return largest;
     }
 }

@@ -483,10 +483,8 @@ public final class SegmentIndexCache {
         try {
             // The builder may be paused, and then needs this core.
             while (entry.isBuilding()
-                    && !ComputePool.whileBlocked(
-                            () ->
-                                    entry.finished.await(
-                                            DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS))) {
+                    && !ComputePool.whileBlocked(() ->
+                            entry.finished.await(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS))) {
                 checkDeadline(deadline);
             }
         } catch (InterruptedException interrupted) {

@@ -68,14 +68,12 @@ public final class IndexDeclarations {
 
     /** Like {@link #assign}, for some collections. Empty properties remove an assignment. */
     public synchronized void change(Map<CollectionId, CollectionProperties> changes) {
-        changes.forEach(
-                (id, next) -> {
-                    CollectionProperties previous =
-                            next.isEmpty() ? assigned.remove(id) : assigned.put(id, next);
-                    if (!next.equals(
-                            Objects.requireNonNullElse(previous, CollectionProperties.NONE)))
-                        listeners.forEach(listener -> listener.accept(id));
-                });
+        changes.forEach((id, next) -> {
+            CollectionProperties previous =
+                    next.isEmpty() ? assigned.remove(id) : assigned.put(id, next);
+            if (!next.equals(Objects.requireNonNullElse(previous, CollectionProperties.NONE)))
+                listeners.forEach(listener -> listener.accept(id));
+        });
     }
 
     /** Returns the properties that declare the indexes of a collection. */
@@ -90,20 +88,18 @@ public final class IndexDeclarations {
         var keys = new HashSet<PostingsKey<?>>();
         properties
                 .values()
-                .forEach(
-                        (key, value) -> {
-                            try {
-                                for (IndexDeclaration.Decoder decoder : decoders)
-                                    decoder.decode(key, value)
-                                            .forEach(index -> keys.addAll(keysOf(index)));
-                            } catch (RuntimeException malformed) {
-                                log.atWarn()
-                                        .addKeyValue("collection", record.info().name())
-                                        .addKeyValue("property", "%.200s".formatted(key))
-                                        .addKeyValue("reason", malformed.getMessage())
-                                        .log("ignored a malformed index declaration");
-                            }
-                        });
+                .forEach((key, value) -> {
+                    try {
+                        for (IndexDeclaration.Decoder decoder : decoders)
+                            decoder.decode(key, value).forEach(index -> keys.addAll(keysOf(index)));
+                    } catch (RuntimeException malformed) {
+                        log.atWarn()
+                                .addKeyValue("collection", record.info().name())
+                                .addKeyValue("property", "%.200s".formatted(key))
+                                .addKeyValue("reason", malformed.getMessage())
+                                .log("ignored a malformed index declaration");
+                    }
+                });
         return keys;
     }
 

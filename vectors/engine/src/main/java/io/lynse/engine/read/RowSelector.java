@@ -72,11 +72,8 @@ final class RowSelector {
             case WholeRowRequest.Scan scan ->
                     IdOrder.select(matching, IdOrder.Range.of(scan), memory)
                             .rows()
-                            .forEach(
-                                    (key, at) ->
-                                            found.add(
-                                                    new StoredRow(
-                                                            RowKey.id(key), at.part(), at.row())));
+                            .forEach((key, at) ->
+                                    found.add(new StoredRow(RowKey.id(key), at.part(), at.row())));
         }
         return found;
     }

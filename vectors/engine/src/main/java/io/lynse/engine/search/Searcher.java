@@ -159,12 +159,11 @@ public final class Searcher {
 
     private ShortSearch startShort(ViewSearch request) throws IOException {
         return request.view()
-                .runRetained(
-                        () -> {
-                            var pending = ExactSearch.searchIndexes(List.of(request));
-                            boolean isShort = request.areShort(pending.passes());
-                            return new ShortSearch(pending, isShort ? finish(pending) : null);
-                        });
+                .runRetained(() -> {
+                    var pending = ExactSearch.searchIndexes(List.of(request));
+                    boolean isShort = request.areShort(pending.passes());
+                    return new ShortSearch(pending, isShort ? finish(pending) : null);
+                });
     }
 
     private List<Hits> finish(ExactSearch.PendingScans pending) throws IOException {

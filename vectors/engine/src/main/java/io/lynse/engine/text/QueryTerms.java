@@ -39,12 +39,11 @@ record QueryTerms(List<QueryTerm> terms) {
         if (counts.size() > TERMS_MAX) throw tooLarge(counts.size(), "distinct terms", TERMS_MAX);
         return new QueryTerms(
                 counts.entrySet().stream()
-                        .map(
-                                term ->
-                                        new QueryTerm(
-                                                term.getKey(),
-                                                new BytesRef(term.getKey()),
-                                                term.getValue()))
+                        .map(term ->
+                                new QueryTerm(
+                                        term.getKey(),
+                                        new BytesRef(term.getKey()),
+                                        term.getValue()))
                         .toList());
     }
 

@@ -124,10 +124,8 @@ class BlobStorageIT {
         RequestMemory memory = RequestMemory.unbounded();
         assertThat(engine.engine().readBlob(id, "a", new BlobRange(1 << 16, 5), memory))
                 .contains(ByteBuffer.allocate(0));
-        assertThatThrownBy(
-                        () ->
-                                engine.engine()
-                                        .readBlob(id, "a", new BlobRange((1 << 16) + 1, 5), memory))
+        assertThatThrownBy(() ->
+                        engine.engine().readBlob(id, "a", new BlobRange((1 << 16) + 1, 5), memory))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->
@@ -144,13 +142,12 @@ class BlobStorageIT {
         assertThat(companionBytes()).isGreaterThan(4 * MIB);
         put("a", 10);
         engine.change(id, model, new AttachmentChange.RemoveBlob("a/b"));
-        await().until(
-                        () -> {
-                            put("kept", 10); // A merged segment replaces the old files at the next
-                            // commit.
-                            engine.engine().checkpoint();
-                            return companionBytes() < MIB / 4;
-                        });
+        await().until(() -> {
+            put("kept", 10); // A merged segment replaces the old files at the next
+            // commit.
+            engine.engine().checkpoint();
+            return companionBytes() < MIB / 4;
+        });
         AttachmentAssertions.assertMatches(engine.engine(), id, model);
     }
 
@@ -196,14 +193,9 @@ class BlobStorageIT {
         assertThat(engine.engine().health().corruptCollections().keySet())
                 .extracting(name -> name.collection())
                 .containsExactly("c");
-        assertThatThrownBy(
-                        () ->
-                                engine.engine()
-                                        .readBlob(
-                                                id,
-                                                "a",
-                                                BlobRange.WHOLE,
-                                                RequestMemory.unbounded()))
+        assertThatThrownBy(() ->
+                        engine.engine()
+                                .readBlob(id, "a", BlobRange.WHOLE, RequestMemory.unbounded()))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure ->

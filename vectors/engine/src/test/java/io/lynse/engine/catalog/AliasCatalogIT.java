@@ -37,13 +37,12 @@ class AliasCatalogIT {
             String database = engine.engine().catalog().byId(id).orElseThrow().name().database();
             change(engine, database, new AliasAction.Create("a", "c"));
             change(engine, database, new AliasAction.Rename("a", "b"));
-            assertThatThrownBy(
-                            () ->
-                                    change(
-                                            engine,
-                                            database,
-                                            new AliasAction.Delete("b"),
-                                            new AliasAction.Create("x", "missing")))
+            assertThatThrownBy(() ->
+                            change(
+                                    engine,
+                                    database,
+                                    new AliasAction.Delete("b"),
+                                    new AliasAction.Create("x", "missing")))
                     .isInstanceOf(LynseException.class);
             engine.add(id, Ids.of(1), new float[] {1});
             engine.reopen();

@@ -216,11 +216,8 @@ class GenerationsPropertyIT {
                         AttachmentChange.random(random, model),
                         new AttachmentChange.PutBlob("a", 9, 9))) {
             if (change instanceof AttachmentChange.Define) continue;
-            assertSealed(
-                    () ->
-                            node.apply(
-                                    change.type(),
-                                    change.message(source.id(), TestEngine.requestId())));
+            assertSealed(() ->
+                    node.apply(change.type(), change.message(source.id(), TestEngine.requestId())));
         }
         source.setAccess(Mode.OPEN, ++version);
     }
@@ -235,21 +232,17 @@ class GenerationsPropertyIT {
                         ByteBuffer.allocate(rows.size()),
                         0,
                         target.engine().catalog().byId(target.id()).orElseThrow().elementType());
-        assertSealed(
-                () ->
-                        target.node()
-                                .apply(
-                                        EntryType.COPY_ROWS,
-                                        target.copyEntry(removal, UsedIds.NONE, next)));
+        assertSealed(() ->
+                target.node()
+                        .apply(EntryType.COPY_ROWS, target.copyEntry(removal, UsedIds.NONE, next)));
         var emptyBlob =
                 KeyContents.ofBlobs(
                         Ids.of(List.of(RowId.of("fenced"))), ByteBuffer.allocate(Integer.BYTES));
-        assertSealed(
-                () ->
-                        target.node()
-                                .apply(
-                                        EntryType.COPY_BLOBS,
-                                        target.copyEntry(emptyBlob, UsedIds.NONE, next)));
+        assertSealed(() ->
+                target.node()
+                        .apply(
+                                EntryType.COPY_BLOBS,
+                                target.copyEntry(emptyBlob, UsedIds.NONE, next)));
         target.setAccess(Mode.RECEIVING, next);
         copyVersion = next;
     }

@@ -380,17 +380,16 @@ class LiveCopyPropertyTest {
                 assertThat(engine.catalog().collections())
                         .extracting(info -> info.id())
                         .containsExactlyInAnyOrderElementsOf(model.keySet());
-                model.forEach(
-                        (id, expected) -> {
-                            if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
-                            assertSameRows(
-                                    engine.read(id, new RowSelection.Head(1000), true, false),
-                                    expected.inOrder());
-                            assertSameRows(
-                                    engine.read(id, new RowSelection.Deleted(), true, false),
-                                    expected.deleted());
-                            AttachmentAssertions.assertMatches(engine, id, expected);
-                        });
+                model.forEach((id, expected) -> {
+                    if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
+                    assertSameRows(
+                            engine.read(id, new RowSelection.Head(1000), true, false),
+                            expected.inOrder());
+                    assertSameRows(
+                            engine.read(id, new RowSelection.Deleted(), true, false),
+                            expected.deleted());
+                    AttachmentAssertions.assertMatches(engine, id, expected);
+                });
             }
         }
     }

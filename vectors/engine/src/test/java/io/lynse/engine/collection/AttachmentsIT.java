@@ -241,20 +241,16 @@ class AttachmentsIT {
             assertInvalid(() -> attach(collection, named(new long[] {0, 2}, 1)));
             assertInvalid(() -> attach(collection, named(new long[] {0, 0}, 1)));
             assertInvalid(() -> attach(collection, named(new long[] {0}, Float.NaN)));
-            assertInvalid(
-                    () ->
-                            collection.attach(
-                                    next(), named(new long[] {0}, 1e6f), ElementType.FLOAT16));
-            assertInvalid(
-                    () ->
-                            attach(
-                                    collection,
-                                    new AttachmentBatch.Sparse(Ids.range(0, 2), List.of(SPARSE))));
-            assertInvalid(
-                    () ->
-                            attach(
-                                    collection,
-                                    new AttachmentBatch.Sparse(tooLong, List.of(SPARSE, SPARSE))));
+            assertInvalid(() ->
+                    collection.attach(next(), named(new long[] {0}, 1e6f), ElementType.FLOAT16));
+            assertInvalid(() ->
+                    attach(
+                            collection,
+                            new AttachmentBatch.Sparse(Ids.range(0, 2), List.of(SPARSE))));
+            assertInvalid(() ->
+                    attach(
+                            collection,
+                            new AttachmentBatch.Sparse(tooLong, List.of(SPARSE, SPARSE))));
             assertInvalid(
                     () -> collection.deleteMatching(next(), Ids.range(0, 3), new Condition("n >")));
 

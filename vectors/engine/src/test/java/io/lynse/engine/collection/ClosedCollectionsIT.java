@@ -242,14 +242,10 @@ class ClosedCollectionsIT {
         test.apply(EntryType.ERASE_ROWS, ErasureWire.message(erasure));
         if (restarts) test.reopen();
 
-        await().until(
-                        () -> {
-                            engine().storage().leaseCheckpoint(engine().nodeId()).close();
-                            return engine().storage()
-                                    .requireStore()
-                                    .measureErasedLsn()
-                                    .equals(engine().lastLsn());
-                        });
+        await().until(() -> {
+            engine().storage().leaseCheckpoint(engine().nodeId()).close();
+            return engine().storage().requireStore().measureErasedLsn().equals(engine().lastLsn());
+        });
         test.closeAllExcept(other);
         assertThat(directoriesWithSecret()).isEmpty();
         assertThat(engine().stats(id, false).rows()).isEqualTo(100);
@@ -345,14 +341,10 @@ class ClosedCollectionsIT {
             }
             for (Future<?> result : results) result.get();
 
-            await().until(
-                            () ->
-                                    first.engine().health().openCollections().size()
-                                                    + second.engine()
-                                                            .health()
-                                                            .openCollections()
-                                                            .size()
-                                            <= 1);
+            await().until(() ->
+                    first.engine().health().openCollections().size()
+                                    + second.engine().health().openCollections().size()
+                            <= 1);
         }
     }
 

@@ -107,11 +107,10 @@ class DeferredVerificationIT {
     void stopsWhenTheCollectionCloses() {
         Collection collection = open(LAST);
         var steps = new ArrayList<Long>();
-        collection.verify(
-                bytes -> {
-                    collection.close();
-                    return steps.add(bytes);
-                });
+        collection.verify(bytes -> {
+            collection.close();
+            return steps.add(bytes);
+        });
         assertThat(steps).hasSize(1);
     }
 

@@ -92,11 +92,10 @@ class FlushBackpressureIT {
                 var indexScheduler = TestIndexing.scheduler();
                 var busy = open("busy", 1, flushScheduler, indexScheduler)) {
             var update =
-                    new FutureTask<>(
-                            () -> {
-                                busy.awaitFlushBacklog(Deadline.after(Duration.ofHours(1)));
-                                return resumeFlush.getCount();
-                            });
+                    new FutureTask<>(() -> {
+                        busy.awaitFlushBacklog(Deadline.after(Duration.ofHours(1)));
+                        return resumeFlush.getCount();
+                    });
             try {
                 write(busy, 1);
                 flushPaused.await();

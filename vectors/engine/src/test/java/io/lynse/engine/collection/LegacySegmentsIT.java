@@ -81,19 +81,18 @@ class LegacySegmentsIT {
                         new FlushScheduler(
                                 FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE);
                 var indexScheduler = TestIndexing.scheduler()) {
-            assertThatThrownBy(
-                            () ->
-                                    Collection.open(
-                                            directory,
-                                            new CollectionId(1),
-                                            DIMENSION,
-                                            ElementType.FLOAT16,
-                                            Lsn.NONE,
-                                            new Lsn(5),
-                                            flushScheduler,
-                                            GraphRequest.NONE,
-                                            indexScheduler,
-                                            Long.MAX_VALUE))
+            assertThatThrownBy(() ->
+                            Collection.open(
+                                    directory,
+                                    new CollectionId(1),
+                                    DIMENSION,
+                                    ElementType.FLOAT16,
+                                    Lsn.NONE,
+                                    new Lsn(5),
+                                    flushScheduler,
+                                    GraphRequest.NONE,
+                                    indexScheduler,
+                                    Long.MAX_VALUE))
                     .isInstanceOf(CollectionUnavailableException.class)
                     .hasMessageContainingAll(
                             directory.toString(),

@@ -54,13 +54,12 @@ class MappedReadFailureIT {
             }
             try (Collection collection = open(new Lsn(2), flushScheduler, indexScheduler)) {
                 List<Path> vectorFiles = vectorFiles();
-                collection.verify(
-                        bytes -> {
-                            // Only a vector file is this large, and it is mapped by now.
-                            if (bytes >= 100 * DIMENSION * Float.BYTES)
-                                vectorFiles.forEach(MappedReadFailureIT::truncate);
-                            return true;
-                        });
+                collection.verify(bytes -> {
+                    // Only a vector file is this large, and it is mapped by now.
+                    if (bytes >= 100 * DIMENSION * Float.BYTES)
+                        vectorFiles.forEach(MappedReadFailureIT::truncate);
+                    return true;
+                });
                 assertThat(collection.failure())
                         .hasMessageContaining("I/O error while reading a memory-mapped");
             }

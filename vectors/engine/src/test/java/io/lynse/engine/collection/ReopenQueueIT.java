@@ -59,20 +59,14 @@ class ReopenQueueIT {
             for (CollectionId id : ids.subList(0, ids.size() - 1))
                 test.engine().hasRow(id, RowId.of(0));
 
-            await().untilAsserted(
-                            () ->
-                                    assertThat(ids)
-                                            .allMatch(
-                                                    id -> indexes.progress(id).problem() != null));
+            await().untilAsserted(() ->
+                    assertThat(ids).allMatch(id -> indexes.progress(id).problem() != null));
             test.closeAllExcept(idle);
 
             allowMappings();
 
-            await().untilAsserted(
-                            () ->
-                                    assertThat(ids)
-                                            .noneMatch(
-                                                    id -> indexes.report(id).lacksFieldIndexes()));
+            await().untilAsserted(() ->
+                    assertThat(ids).noneMatch(id -> indexes.report(id).lacksFieldIndexes()));
         }
     }
 

@@ -503,10 +503,8 @@ class RowChangesIT {
             found +=
                     model.live().stream()
                             .sorted(
-                                    Comparator.comparingDouble(
-                                            row ->
-                                                    ModelAssertions.score(
-                                                            metric, query, row.vector())))
+                                    Comparator.comparingDouble(row ->
+                                            ModelAssertions.score(metric, query, row.vector())))
                             .limit(k)
                             .filter(row -> hits.contains(row.id()))
                             .count();

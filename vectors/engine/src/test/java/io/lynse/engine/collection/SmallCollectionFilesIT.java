@@ -38,17 +38,14 @@ class SmallCollectionFilesIT {
                 test.engine().flush();
             }
 
-            await().until(
-                            () -> {
-                                test.engine().checkpoint();
-                                return StoredFiles.list(files, ".*").size() <= 10;
-                            });
+            await().until(() -> {
+                test.engine().checkpoint();
+                return StoredFiles.list(files, ".*").size() <= 10;
+            });
             assertThat(StoredFiles.list(files, ".*"))
                     .containsAll(first)
-                    .allMatch(
-                            file ->
-                                    file.toString()
-                                            .matches(".*(\\.cfs|\\.cfe|\\.si|segments_\\w+)"));
+                    .allMatch(file ->
+                            file.toString().matches(".*(\\.cfs|\\.cfe|\\.si|segments_\\w+)"));
             test.reopen();
             assertThat(test.engine().stats(id, false).rows()).isEqualTo(46);
         }

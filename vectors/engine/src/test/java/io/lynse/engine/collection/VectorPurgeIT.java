@@ -140,12 +140,11 @@ class VectorPurgeIT {
     private void awaitIndexes(CollectionId id, int count) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                StoredFiles.indexLabels(
-                                                        directory.resolve("a/collections/" + id)))
-                                        .hasSize(count));
+                .untilAsserted(() ->
+                        assertThat(
+                                        StoredFiles.indexLabels(
+                                                directory.resolve("a/collections/" + id)))
+                                .hasSize(count));
     }
 
     private TestEngine open(String name) {

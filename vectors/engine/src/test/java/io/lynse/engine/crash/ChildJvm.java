@@ -54,11 +54,10 @@ public final class ChildJvm {
         Thread.ofPlatform()
                 .daemon()
                 .name("watchdog")
-                .start(
-                        () -> {
-                            LockSupport.parkNanos(timeout.toNanos());
-                            throw haltWithThreadDump("main method");
-                        });
+                .start(() -> {
+                    LockSupport.parkNanos(timeout.toNanos());
+                    throw haltWithThreadDump("main method");
+                });
         try {
             main.run();
         } catch (Throwable failed) {
@@ -72,13 +71,12 @@ public final class ChildJvm {
     static IllegalStateException haltWithThreadDump(String what) {
         System.out.println("timed out: " + what);
         Thread.getAllStackTraces()
-                .forEach(
-                        (thread, stack) -> {
-                            System.out.println(thread);
-                            for (StackTraceElement frame : stack) {
-                                System.out.println("    " + frame);
-                            }
-                        });
+                .forEach((thread, stack) -> {
+                    System.out.println(thread);
+                    for (StackTraceElement frame : stack) {
+                        System.out.println("    " + frame);
+                    }
+                });
         Runtime.getRuntime().halt(HUNG);
         return new IllegalStateException(what);
     }

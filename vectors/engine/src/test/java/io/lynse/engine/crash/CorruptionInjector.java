@@ -29,10 +29,8 @@ final class CorruptionInjector {
             files.filter(Files::isRegularFile)
                     .map(original::relativize)
                     .sorted()
-                    .forEach(
-                            file ->
-                                    byKind.computeIfAbsent(kind(file), _ -> new ArrayList<>())
-                                            .add(file));
+                    .forEach(file ->
+                            byKind.computeIfAbsent(kind(file), _ -> new ArrayList<>()).add(file));
         }
     }
 

@@ -113,24 +113,22 @@ class DiskFullRecoveryIT {
 
         var applying = new CountDownLatch(1);
         var committing = new CountDownLatch(1);
-        watcher.set(
-                change -> {
-                    boolean create = change instanceof Change.Create;
-                    if (create
-                            && change.path()
-                                    .toString()
-                                    .contains("/collections/" + first + "/pending_segments")) {
-                        committing.countDown();
-                    }
-                    if (create
-                            && change.path().toString().contains("/collections/" + second + "/_")
-                            && applying.getCount() > 0) {
-                        applying.countDown();
-                        assertNotReleasedWithin(
-                                committing, Duration.ofSeconds(2)); // expected to time out
-                    }
-                    return true;
-                });
+        watcher.set(change -> {
+            boolean create = change instanceof Change.Create;
+            if (create
+                    && change.path()
+                            .toString()
+                            .contains("/collections/" + first + "/pending_segments")) {
+                committing.countDown();
+            }
+            if (create
+                    && change.path().toString().contains("/collections/" + second + "/_")
+                    && applying.getCount() > 0) {
+                applying.countDown();
+                assertNotReleasedWithin(committing, Duration.ofSeconds(2)); // expected to time out
+            }
+            return true;
+        });
         full = false;
         assertThat(applying.await(60, TimeUnit.SECONDS)).isTrue();
         CompletableFuture.supplyAsync(engine.engine()::checkpoint).join();
@@ -190,14 +188,13 @@ class DiskFullRecoveryIT {
     void aLackOfFileDescriptorsIsNotCorruptionAndEndsWithoutARestart() {
         CollectionId existing = engine.create("existing");
         engine.bulkAdd(existing, new float[] {1});
-        watcher.set(
-                change -> {
-                    if (change instanceof Change.Create
-                            && change.path().toString().contains("/collections/")) {
-                        throw new IOException("Too many open files");
-                    }
-                    return true;
-                });
+        watcher.set(change -> {
+            if (change instanceof Change.Create
+                    && change.path().toString().contains("/collections/")) {
+                throw new IOException("Too many open files");
+            }
+            return true;
+        });
         CollectionId created = engine.create("created");
         failCheckpoint(2);
         assertThat(engine.engine().health().corruptCollections()).isEmpty();
@@ -206,11 +203,10 @@ class DiskFullRecoveryIT {
 
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            assertRowCount(existing, 1);
-                            assertRowCount(created, 0);
-                        });
+                .untilAsserted(() -> {
+                    assertRowCount(existing, 1);
+                    assertRowCount(created, 0);
+                });
     }
 
     @Test
@@ -232,22 +228,18 @@ class DiskFullRecoveryIT {
     private void fillDisk(CollectionId... affected) {
         full = true;
         failCheckpoint(affected.length);
-        await().until(
-                        () ->
-                                freeWhenFull > MIB
-                                        || engine.engine().health().disk().level()
-                                                == DiskLevel.FULL);
+        await().until(() ->
+                freeWhenFull > MIB || engine.engine().health().disk().level() == DiskLevel.FULL);
     }
 
     /** While the disk reports free space, a periodic recovery can reopen the failed collections. */
     private void failCheckpoint(int failedCollections) {
         await().pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () -> {
-                            engine.engine().checkpoint();
-                            assertThat(engine.engine().health().unavailableCollections())
-                                    .hasSize(failedCollections);
-                        });
+                .untilAsserted(() -> {
+                    engine.engine().checkpoint();
+                    assertThat(engine.engine().health().unavailableCollections())
+                            .hasSize(failedCollections);
+                });
     }
 
     private void assertRowCount(CollectionId id, long rows) {

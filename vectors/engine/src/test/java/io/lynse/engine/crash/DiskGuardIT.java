@@ -118,10 +118,8 @@ class DiskGuardIT {
     void rejectsCheckpointThatWouldFillTheDisk() {
         var catalog = new CheckpointFile(CheckpointFile.CATALOG, 91 * MIB, 91 * MIB, 0);
         try (CheckpointReceiver receiver = engine.storage().checkpointReceiver()) {
-            assertThatThrownBy(
-                            () ->
-                                    receiver.begin(
-                                            new CheckpointManifest(new Lsn(9), List.of(catalog))))
+            assertThatThrownBy(() ->
+                            receiver.begin(new CheckpointManifest(new Lsn(9), List.of(catalog))))
                     .hasMessageContaining("not enough disk space");
             free.set(102 * MIB);
             receiver.begin(new CheckpointManifest(new Lsn(9), List.of(catalog)));
@@ -199,10 +197,9 @@ class DiskGuardIT {
     private void setFreeSpaceAndAwait(long bytes, DiskLevel level) {
         free.set(bytes);
         Awaitility.await()
-                .until(
-                        () ->
-                                engine.health().disk().freeBytes() == bytes
-                                        && engine.health().disk().level() == level);
+                .until(() ->
+                        engine.health().disk().freeBytes() == bytes
+                                && engine.health().disk().level() == level);
     }
 
     private void assertFull(EntryType type, MessageLite message) {

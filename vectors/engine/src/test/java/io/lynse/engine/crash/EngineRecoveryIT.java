@@ -242,18 +242,11 @@ class EngineRecoveryIT {
         flipBitInVectorFile(bad);
         try (var engine =
                 new TestEngine(EngineSettings.builder(temporary).verifyOnOpenBytes(0).build())) {
-            await().until(
-                            () ->
-                                    engine.engine().health().verifying().isEmpty()
-                                            || engine.engine()
-                                                    .health()
-                                                    .verifying()
-                                                    .equals(List.of(bad)));
-            await().untilAsserted(
-                            () ->
-                                    assertUnavailable(
-                                            () -> engine.engine().search(bad, ALL),
-                                            "checksum failed"));
+            await().until(() ->
+                    engine.engine().health().verifying().isEmpty()
+                            || engine.engine().health().verifying().equals(List.of(bad)));
+            await().untilAsserted(() ->
+                    assertUnavailable(() -> engine.engine().search(bad, ALL), "checksum failed"));
             assertThat(engine.engine().search(good, ALL).ids()).isEqualTo(Ids.of(0, 1));
         }
     }
@@ -327,11 +320,10 @@ class EngineRecoveryIT {
             Path collectionDirectory = collectionDirectory(temporary.resolve("node"), id);
             Files.move(collectionDirectory, temporary.resolve("away"));
             engine.bulkAdd(id, X, X, X);
-            await().untilAsserted(
-                            () ->
-                                    assertUnavailable(
-                                            () -> engine.engine().search(id, ALL),
-                                            "collection " + id + " is unavailable"));
+            await().untilAsserted(() ->
+                    assertUnavailable(
+                            () -> engine.engine().search(id, ALL),
+                            "collection " + id + " is unavailable"));
             delete(collectionDirectory);
             Files.move(temporary.resolve("away"), collectionDirectory);
             engine.reopen();
@@ -430,10 +422,8 @@ class EngineRecoveryIT {
             assertUnavailable(() -> engine.search(id, ALL), reason[0]);
             assertUnavailable(engine::catalog, reason[0]);
             assertUnavailable(engine::checkpoint, reason[0]);
-            assertThatThrownBy(
-                            () ->
-                                    engine.submit(TestEngine.EPOCH, 1, 1, ByteBuffer.allocate(0))
-                                            .join())
+            assertThatThrownBy(() ->
+                            engine.submit(TestEngine.EPOCH, 1, 1, ByteBuffer.allocate(0)).join())
                     .hasMessageContaining(reason[0]);
         }
     }

@@ -106,25 +106,24 @@ final class WorkloadDriver {
                         op.type().getNumber(),
                         1,
                         op.message(lsn).toByteString().asReadOnlyByteBuffer())
-                .whenComplete(
-                        (applied, failure) -> {
-                            try {
-                                if (failure == null) {
-                                    check(applied, lsn, expected);
-                                    if (!stopped.get()) listener.acknowledged(lsn, op);
-                                } else if (failure instanceof LynseException) {
-                                    // Later operations must not count, because their LSNs no longer
-                                    // match the model.
-                                    stopped.set(true);
-                                } else {
-                                    stop(failure);
-                                }
-                            } catch (AssertionError | RuntimeException unexpected) {
-                                stop(unexpected);
-                            } finally {
-                                permits.release();
-                            }
-                        });
+                .whenComplete((applied, failure) -> {
+                    try {
+                        if (failure == null) {
+                            check(applied, lsn, expected);
+                            if (!stopped.get()) listener.acknowledged(lsn, op);
+                        } else if (failure instanceof LynseException) {
+                            // Later operations must not count, because their LSNs no longer
+                            // match the model.
+                            stopped.set(true);
+                        } else {
+                            stop(failure);
+                        }
+                    } catch (AssertionError | RuntimeException unexpected) {
+                        stop(unexpected);
+                    } finally {
+                        permits.release();
+                    }
+                });
     }
 
     private static void check(
@@ -151,19 +150,18 @@ final class WorkloadDriver {
     private void searchUntilStopped() {
         var searchRandom = new Random(random.nextLong());
         while (!stopped.get()) {
-            ignoringExpectedFailures(
-                    () -> {
-                        List<CollectionInfo> all = engine.catalog().collections();
-                        if (all.isEmpty()) return;
-                        CollectionInfo info = all.get(searchRandom.nextInt(all.size()));
-                        if (info.dimension() > 0) {
-                            engine.search(
-                                    info.id(),
-                                    new Query(
-                                            Workload.vector(info.dimension(), searchRandom),
-                                            new Query.Options(5, true, 0)));
-                        }
-                    });
+            ignoringExpectedFailures(() -> {
+                List<CollectionInfo> all = engine.catalog().collections();
+                if (all.isEmpty()) return;
+                CollectionInfo info = all.get(searchRandom.nextInt(all.size()));
+                if (info.dimension() > 0) {
+                    engine.search(
+                            info.id(),
+                            new Query(
+                                    Workload.vector(info.dimension(), searchRandom),
+                                    new Query.Options(5, true, 0)));
+                }
+            });
             LockSupport.parkNanos(SEARCH_INTERVAL.toNanos());
         }
     }

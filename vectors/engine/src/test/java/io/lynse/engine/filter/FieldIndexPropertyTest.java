@@ -197,17 +197,16 @@ class FieldIndexPropertyTest {
             rows.upsert(
                     0,
                     IntStream.range(0, 1_000)
-                            .mapToObj(
-                                    n ->
-                                            Map.of(
-                                                    "n",
-                                                    n,
-                                                    "m",
-                                                    Map.of("k", "v" + n),
-                                                    "t",
-                                                    List.of(n),
-                                                    "d",
-                                                    (1000 + n) + "-01-01"))
+                            .mapToObj(n ->
+                                    Map.of(
+                                            "n",
+                                            n,
+                                            "m",
+                                            Map.of("k", "v" + n),
+                                            "t",
+                                            List.of(n),
+                                            "d",
+                                            (1000 + n) + "-01-01"))
                             .map(Fields::of)
                             .toList(),
                     1);
@@ -263,10 +262,8 @@ class FieldIndexPropertyTest {
                 .as("%s", where)
                 .isEqualTo(
                         model.entrySet().stream()
-                                .filter(
-                                        row ->
-                                                evaluator.test(
-                                                        row.getKey(), row.getValue().encoded()))
+                                .filter(row ->
+                                        evaluator.test(row.getKey(), row.getValue().encoded()))
                                 .map(Map.Entry::getKey)
                                 .sorted(RowId.ORDER)
                                 .toList());

@@ -139,13 +139,12 @@ class FilterTest {
         Filter.Matcher matcher = Filter.of(new Condition(where)).matcher(DISTANT_DEADLINE);
         assertThat(
                         IntStream.range(0, ROWS.size())
-                                .filter(
-                                        row ->
-                                                matcher.matches(
-                                                        null,
-                                                        EncodedAttachments.NONE,
-                                                        Fields.of(ROWS.get(row)).encoded(),
-                                                        0))
+                                .filter(row ->
+                                        matcher.matches(
+                                                null,
+                                                EncodedAttachments.NONE,
+                                                Fields.of(ROWS.get(row)).encoded(),
+                                                0))
                                 .boxed())
                 .isEqualTo(rows);
     }
@@ -261,15 +260,10 @@ class FilterTest {
     @Test
     void expiredDeadlineFailsBeforeFirstRow() {
         var expired = new Deadline(0, () -> 1);
-        assertThatThrownBy(
-                        () ->
-                                Filter.of(new Condition("n = 1"))
-                                        .matcher(expired)
-                                        .matches(
-                                                null,
-                                                EncodedAttachments.NONE,
-                                                Fields.EMPTY.encoded(),
-                                                0))
+        assertThatThrownBy(() ->
+                        Filter.of(new Condition("n = 1"))
+                                .matcher(expired)
+                                .matches(null, EncodedAttachments.NONE, Fields.EMPTY.encoded(), 0))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         timeout ->
@@ -304,11 +298,10 @@ class FilterTest {
                                         "n",
                                         1L))
                         .encoded();
-        assertThatThrownBy(
-                        () ->
-                                Filter.of(new Condition(where))
-                                        .matcher(soon)
-                                        .matches(null, EncodedAttachments.NONE, row, 0))
+        assertThatThrownBy(() ->
+                        Filter.of(new Condition(where))
+                                .matcher(soon)
+                                .matches(null, EncodedAttachments.NONE, row, 0))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         timeout ->

@@ -102,11 +102,10 @@ class FrequentFiltersIT {
                             .filter(row -> row % TENANTS == tenant && !deleted.get(row))
                             .boxed()
                             .sorted(
-                                    Comparator.comparingDouble(
-                                            row ->
-                                                    (float)
-                                                            Distances.of(Metric.L2)
-                                                                    .between(query, vectors[row])))
+                                    Comparator.comparingDouble(row ->
+                                            (float)
+                                                    Distances.of(Metric.L2)
+                                                            .between(query, vectors[row])))
                             .limit(HnswFixture.K)
                             .mapToLong(row -> row)
                             .toArray();

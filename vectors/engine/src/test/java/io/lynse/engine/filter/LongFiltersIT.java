@@ -111,11 +111,10 @@ class LongFiltersIT {
             id = engine.create("c");
             engine.add(id, all, fields(100, row -> "v" + row), vectors(100));
             var change = new AttachmentChange.ChangeRows(patch, 0);
-            assertThatThrownBy(
-                            () ->
-                                    engine.apply(
-                                            EntryType.PATCH_ROWS,
-                                            change.message(id, TestEngine.requestId())))
+            assertThatThrownBy(() ->
+                            engine.apply(
+                                    EntryType.PATCH_ROWS,
+                                    change.message(id, TestEngine.requestId())))
                     .hasMessageContaining("upgrade the coordinator");
             engine.apply(change.type(), change.message(id, TestEngine.requestId()));
             for (String text :

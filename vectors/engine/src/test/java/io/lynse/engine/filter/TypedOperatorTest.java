@@ -163,13 +163,10 @@ class TypedOperatorTest {
         assertThat(matches("any_in('a'" + ", 1".repeat(2_500) + ", 2)", row)).isTrue();
         assertThat(matches(String.join(" OR ", Collections.nCopies(2_001, "is_null('a')")), row))
                 .isFalse();
-        assertThatThrownBy(
-                        () ->
-                                matches(
-                                        String.join(
-                                                " OR ",
-                                                Collections.nCopies(10_001, "is_null('a')")),
-                                        row))
+        assertThatThrownBy(() ->
+                        matches(
+                                String.join(" OR ", Collections.nCopies(10_001, "is_null('a')")),
+                                row))
                 .isInstanceOf(LynseException.class);
     }
 
@@ -186,11 +183,10 @@ class TypedOperatorTest {
     void checksTheDeadlineWithinOneString(String where) {
         byte[] row = Fields.of(Map.of("a", "x ".repeat(200_000))).encoded();
         var soon = new Deadline(3, new AtomicLong()::getAndIncrement);
-        assertThatThrownBy(
-                        () ->
-                                Filter.of(new Condition(where))
-                                        .matcher(soon)
-                                        .matches(null, EncodedAttachments.NONE, row, 0))
+        assertThatThrownBy(() ->
+                        Filter.of(new Condition(where))
+                                .matcher(soon)
+                                .matches(null, EncodedAttachments.NONE, row, 0))
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         e -> assertThat(e.error()).isInstanceOf(LynseError.DeadlineExceeded.class));

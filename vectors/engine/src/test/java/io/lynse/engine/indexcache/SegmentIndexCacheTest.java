@@ -123,15 +123,13 @@ class SegmentIndexCacheTest {
                 };
 
         try (var compute = new ComputePool("request-", 1, 1)) {
-            assertThatThrownBy(
-                            () ->
-                                    compute.invoke(
-                                            RequestMemory.unbounded(),
-                                            deadline,
-                                            () ->
-                                                    Optional.ofNullable(
-                                                            cache.getOrBuild(
-                                                                    segment, key, deadline))))
+            assertThatThrownBy(() ->
+                            compute.invoke(
+                                    RequestMemory.unbounded(),
+                                    deadline,
+                                    () ->
+                                            Optional.ofNullable(
+                                                    cache.getOrBuild(segment, key, deadline))))
                     .isInstanceOf(LynseException.class);
         }
 

@@ -384,11 +384,10 @@ class IndexFilesIT {
 
     private static void assertSameAnswers(
             Map<String, Object> actual, Map<String, Object> expected, int round) {
-        expected.forEach(
-                (request, answer) ->
-                        assertThat(actual.get(request))
-                                .as("seed %d, round %d: %s", SEED, round, request)
-                                .isEqualTo(answer));
+        expected.forEach((request, answer) ->
+                assertThat(actual.get(request))
+                        .as("seed %d, round %d: %s", SEED, round, request)
+                        .isEqualTo(answer));
     }
 
     private StoredIndexes indexes() {

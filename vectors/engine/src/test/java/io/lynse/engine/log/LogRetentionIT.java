@@ -210,16 +210,13 @@ class LogRetentionIT {
         writeOneMegabyte();
         Lsn last = engine.lastLsn();
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                engine.health().retainedLog().holds().stream()
-                                        .anyMatch(
-                                                hold ->
-                                                        hold.claim()
-                                                                .equals(
-                                                                        new RetentionClaim
-                                                                                .Checkpoint(
-                                                                                last.next()))));
+                .until(() ->
+                        engine.health().retainedLog().holds().stream()
+                                .anyMatch(hold ->
+                                        hold.claim()
+                                                .equals(
+                                                        new RetentionClaim.Checkpoint(
+                                                                last.next()))));
         return last;
     }
 

@@ -181,12 +181,8 @@ class MemberLogIT {
         try (AdmittedEntry admitted = log.admit(rows(collection, 1))) {
             assertThatThrownBy(() -> log.append(log.lastLsn(), TestEngine.EPOCH, admitted))
                     .isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(
-                            () ->
-                                    log.append(
-                                            log.lastLsn().next().next(),
-                                            TestEngine.EPOCH,
-                                            admitted))
+            assertThatThrownBy(() ->
+                            log.append(log.lastLsn().next().next(), TestEngine.EPOCH, admitted))
                     .isInstanceOf(IllegalStateException.class);
         }
     }

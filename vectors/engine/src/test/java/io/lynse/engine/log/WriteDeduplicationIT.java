@@ -217,11 +217,9 @@ class WriteDeduplicationIT {
                         .isEqualTo(new ApplyResult.KeyClaimed(new Ids.Range(40, 3)));
                 assertThat(engine.apply(EntryType.CLAIM_KEY, without))
                         .isEqualTo(new ApplyResult.KeyClaimed(null));
-                assertThatThrownBy(
-                                () ->
-                                        engine.apply(
-                                                EntryType.CLAIM_KEY,
-                                                claim(without.getWriteId(), 8, null)))
+                assertThatThrownBy(() ->
+                                engine.apply(
+                                        EntryType.CLAIM_KEY, claim(without.getWriteId(), 8, null)))
                         .isInstanceOfSatisfying(
                                 LynseException.class,
                                 thrown ->

@@ -265,11 +265,10 @@ class MultivectorPropertyIT {
         for (VectorField field : FIELDS) {
             String name = field.name();
             var expected = new HashMap<RowId, List<List<Float>>>();
-            model.forEach(
-                    (row, fields) -> {
-                        if (!deleted.contains(row) && fields.containsKey(name))
-                            expected.put(RowId.of(row), fields.get(name));
-                    });
+            model.forEach((row, fields) -> {
+                if (!deleted.contains(row) && fields.containsKey(name))
+                    expected.put(RowId.of(row), fields.get(name));
+            });
             var found = new HashMap<RowId, List<List<Float>>>();
             for (WholeRow row :
                     scan(compared, new Condition("has_vector('" + name + "')"), Set.of(name))) {

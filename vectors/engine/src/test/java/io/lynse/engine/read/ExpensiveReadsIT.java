@@ -102,14 +102,13 @@ class ExpensiveReadsIT {
         var budget = new MemoryBudget("heap", 8 << 20);
 
         try (var memory = new RequestMemory(budget, budget)) {
-            assertThatThrownBy(
-                            () ->
-                                    engine.batchSearch(
-                                            id,
-                                            Vectors.of(new float[100][1]),
-                                            new Query.Options(100, false, 0),
-                                            memory,
-                                            newQuery()))
+            assertThatThrownBy(() ->
+                            engine.batchSearch(
+                                    id,
+                                    Vectors.of(new float[100][1]),
+                                    new Query.Options(100, false, 0),
+                                    memory,
+                                    newQuery()))
                     .isInstanceOfSatisfying(
                             LynseException.class,
                             refused ->

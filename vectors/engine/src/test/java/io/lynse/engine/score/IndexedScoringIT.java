@@ -227,12 +227,10 @@ class IndexedScoringIT {
     /** Every third request rates the hits of one search. The others have unrelated examples. */
     private static List<QueryVector> examples(EmbeddingSet set, int query, int count) {
         return IntStream.range(0, count)
-                .mapToObj(
-                        i ->
-                                query % 3 == 0
-                                        ? set.base().row(set.groundTruth()[query][3 * i])
-                                        : set.queries()
-                                                .row((query * count + i) % set.queries().count()))
+                .mapToObj(i ->
+                        query % 3 == 0
+                                ? set.base().row(set.groundTruth()[query][3 * i])
+                                : set.queries().row((query * count + i) % set.queries().count()))
                 .<QueryVector>map(QueryVector.Dense::new)
                 .toList();
     }

@@ -154,15 +154,14 @@ class QuantizedSearchIT {
         // Merged rows are counted once. A leak would also retain the quantized vectors of the
         // source segments.
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () -> {
-                            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-                            assertThat(quantized.engine().quantizer().pending()).isZero();
-                            assertThat(quantized.engine().quantizer().bytes())
-                                    .isBetween(
-                                            (long) 2_400 * DIMENSION,
-                                            (long) 2_400 * (DIMENSION + 24) * 3 / 2);
-                        });
+                .untilAsserted(() -> {
+                    search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+                    assertThat(quantized.engine().quantizer().pending()).isZero();
+                    assertThat(quantized.engine().quantizer().bytes())
+                            .isBetween(
+                                    (long) 2_400 * DIMENSION,
+                                    (long) 2_400 * (DIMENSION + 24) * 3 / 2);
+                });
     }
 
     @Test
@@ -217,13 +216,9 @@ class QuantizedSearchIT {
      */
     private static List<String> quantizationThreads() {
         return Thread.getAllStackTraces().entrySet().stream()
-                .filter(
-                        thread ->
-                                Arrays.stream(thread.getValue())
-                                        .anyMatch(
-                                                frame ->
-                                                        frame.getClassName()
-                                                                .startsWith("io.lynse.")))
+                .filter(thread ->
+                        Arrays.stream(thread.getValue())
+                                .anyMatch(frame -> frame.getClassName().startsWith("io.lynse.")))
                 .map(thread -> thread.getKey().getName())
                 .filter("lynse-quantize"::equals)
                 .toList();
@@ -257,13 +252,12 @@ class QuantizedSearchIT {
     private void awaitQuantization() {
         quantized.engine().flush();
         await().atMost(Duration.ofSeconds(60))
-                .until(
-                        () -> {
-                            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-                            long rows = quantized.engine().stats(id, false).rows();
-                            return quantized.engine().quantizer().pending() == 0
-                                    && quantized.engine().quantizer().bytes() >= rows * DIMENSION;
-                        });
+                .until(() -> {
+                    search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+                    long rows = quantized.engine().stats(id, false).rows();
+                    return quantized.engine().quantizer().pending() == 0
+                            && quantized.engine().quantizer().bytes() >= rows * DIMENSION;
+                });
     }
 
     private void compare() {
@@ -294,12 +288,11 @@ class QuantizedSearchIT {
     private static Ids ids(int from, int to) {
         var ids = new ArrayList<RowId>();
         IntStream.range(from, to)
-                .forEach(
-                        i ->
-                                ids.add(
-                                        i % 3 == 0
-                                                ? RowId.of("row-" + (9_999 - i))
-                                                : RowId.of(99_999L - i)));
+                .forEach(i ->
+                        ids.add(
+                                i % 3 == 0
+                                        ? RowId.of("row-" + (9_999 - i))
+                                        : RowId.of(99_999L - i)));
         return Ids.of(ids);
     }
 

@@ -46,15 +46,8 @@ class TenantCostIT {
         List<Fields> fields =
                 IntStream.range(0, ROWS)
                         .mapToObj(row -> Map.of("tenant", "t" + row % TENANTS))
-                        .map(
-                                meta ->
-                                        Map.of(
-                                                "tenant",
-                                                meta.get("tenant"),
-                                                "meta",
-                                                meta,
-                                                "text",
-                                                "x"))
+                        .map(meta ->
+                                Map.of("tenant", meta.get("tenant"), "meta", meta, "text", "x"))
                         .map(Fields::of)
                         .toList();
         var indexes = new SegmentIndexCache(64 << 20);

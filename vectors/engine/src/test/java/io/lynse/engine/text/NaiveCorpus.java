@@ -48,39 +48,33 @@ final class NaiveCorpus {
         TextStatistics all = statistics(documents, terms);
         double average = (double) all.tokens() / all.documents();
         var scores = new ArrayList<Scored>();
-        documents.forEach(
-                (id, tokens) -> {
-                    double score = 0;
-                    for (String term : terms) {
-                        double tf = Collections.frequency(tokens, term);
-                        double df = all.documentFrequencies().getOrDefault(term, 0L);
-                        double idf = Math.log((all.documents() - df + 0.5) / (df + 0.5) + 1);
-                        score +=
-                                idf
-                                        * tf
-                                        * 2.2
-                                        / (tf + 1.2 * (0.25 + 0.75 * tokens.size() / average));
-                    }
-                    scores.add(new Scored(id, (float) score));
-                });
+        documents.forEach((id, tokens) -> {
+            double score = 0;
+            for (String term : terms) {
+                double tf = Collections.frequency(tokens, term);
+                double df = all.documentFrequencies().getOrDefault(term, 0L);
+                double idf = Math.log((all.documents() - df + 0.5) / (df + 0.5) + 1);
+                score += idf * tf * 2.2 / (tf + 1.2 * (0.25 + 0.75 * tokens.size() / average));
+            }
+            scores.add(new Scored(id, (float) score));
+        });
         return best(scores, query.k());
     }
 
     List<Scored> searchSparse(SparseVector query, int k, boolean filtered) {
         var scores = new ArrayList<Scored>();
-        rows.forEach(
-                (id, row) -> {
-                    if (!counts(row, filtered)) return;
-                    double score = 0;
-                    for (int q = 0; q < query.size(); q++) {
-                        for (int i = 0; i < row.sparse().size(); i++) {
-                            if (query.index(q) == row.sparse().index(i)) {
-                                score += (double) query.value(q) * row.sparse().value(i);
-                            }
-                        }
+        rows.forEach((id, row) -> {
+            if (!counts(row, filtered)) return;
+            double score = 0;
+            for (int q = 0; q < query.size(); q++) {
+                for (int i = 0; i < row.sparse().size(); i++) {
+                    if (query.index(q) == row.sparse().index(i)) {
+                        score += (double) query.value(q) * row.sparse().value(i);
                     }
-                    scores.add(new Scored(id, (float) score));
-                });
+                }
+            }
+            scores.add(new Scored(id, (float) score));
+        });
         return best(scores, k);
     }
 
@@ -103,14 +97,13 @@ final class NaiveCorpus {
 
     private Map<Long, List<String>> documents(TextQuery query) {
         var documents = new TreeMap<Long, List<String>>();
-        rows.forEach(
-                (id, row) -> {
-                    if (!counts(row, query.where() != null)) return;
-                    var chosen = new HashMap<>(row.fields());
-                    if (!query.fields().isEmpty()) chosen.keySet().retainAll(query.fields());
-                    List<String> tokens = tokens(chosen);
-                    if (!tokens.isEmpty()) documents.put(id, tokens);
-                });
+        rows.forEach((id, row) -> {
+            if (!counts(row, query.where() != null)) return;
+            var chosen = new HashMap<>(row.fields());
+            if (!query.fields().isEmpty()) chosen.keySet().retainAll(query.fields());
+            List<String> tokens = tokens(chosen);
+            if (!tokens.isEmpty()) documents.put(id, tokens);
+        });
         return documents;
     }
 

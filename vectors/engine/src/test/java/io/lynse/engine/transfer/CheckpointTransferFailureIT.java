@@ -46,13 +46,12 @@ class CheckpointTransferFailureIT extends CheckpointTransferFixture {
             transfer.begin(lease.manifest());
             MissingRange vectors =
                     transfer.missing().stream()
-                            .filter(
-                                    each ->
-                                            lease.manifest()
-                                                    .files()
-                                                    .get(each.file())
-                                                    .path()
-                                                    .endsWith(".cfs"))
+                            .filter(each ->
+                                    lease.manifest()
+                                            .files()
+                                            .get(each.file())
+                                            .path()
+                                            .endsWith(".cfs"))
                             .findFirst()
                             .orElseThrow();
             half = vectors.bytes() / 2;

@@ -76,10 +76,8 @@ class CheckpointTransferIT extends CheckpointTransferFixture {
         sourceNode.add(graph, Ids.range(1000, GRAPH_ROWS), rows(GRAPH_ROWS));
         sourceNode.engine().flush();
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                sourceNode.engine().indexes().state(graph).linked()
-                                        == GRAPH_ROWS + 300);
+                .until(() ->
+                        sourceNode.engine().indexes().state(graph).linked() == GRAPH_ROWS + 300);
         CheckpointTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.indexes().state(graph).linked()).isEqualTo(GRAPH_ROWS + 300);
         assertThat(receiver.indexes().stats(graph).builds().started())
@@ -201,27 +199,25 @@ class CheckpointTransferIT extends CheckpointTransferFixture {
             var readers = new ArrayList<Future<Integer>>();
             for (int i = 0; i < 3; i++) {
                 readers.add(
-                        threads.submit(
-                                () -> {
-                                    int succeeded = 0;
-                                    while (!stop.get()) {
-                                        try {
-                                            var hits =
-                                                    receiver.search(
-                                                            plain,
-                                                            new Query(
-                                                                    new float[DIMENSION],
-                                                                    new Query.Options(
-                                                                            5, false, 0)));
-                                            assertThat(hits.size()).isEqualTo(5);
-                                            if (succeeded++ == 0) readersStarted.countDown();
-                                        } catch (LynseException rejected) {
-                                            assertThat(rejected.error())
-                                                    .isInstanceOf(LynseError.Unavailable.class);
-                                        }
-                                    }
-                                    return succeeded;
-                                }));
+                        threads.submit(() -> {
+                            int succeeded = 0;
+                            while (!stop.get()) {
+                                try {
+                                    var hits =
+                                            receiver.search(
+                                                    plain,
+                                                    new Query(
+                                                            new float[DIMENSION],
+                                                            new Query.Options(5, false, 0)));
+                                    assertThat(hits.size()).isEqualTo(5);
+                                    if (succeeded++ == 0) readersStarted.countDown();
+                                } catch (LynseException rejected) {
+                                    assertThat(rejected.error())
+                                            .isInstanceOf(LynseError.Unavailable.class);
+                                }
+                            }
+                            return succeeded;
+                        }));
             }
             for (int round = 0; round < 5; round++) {
                 CheckpointTransfers.replace(sourceNode.engine(), receiver);

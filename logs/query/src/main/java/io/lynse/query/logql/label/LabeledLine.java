@@ -309,15 +309,13 @@ public final class LabeledLine {
         var fields = new HashMap<String, String>();
         if (!scheme().showsFields()) return fields;
         new TreeMap<>(row.toMap())
-                .forEach(
-                        (field, value) -> {
-                            if (ChunkReader.isBuiltIn(field) || PushedLabels.isNameList(field))
-                                return;
-                            String name = shownName(field, Values.text(value));
-                            if (!isField(name) || !showsStored(name)) return;
-                            if (name.equals(field) || !fields.containsKey(name))
-                                fields.put(name, Values.text(value));
-                        });
+                .forEach((field, value) -> {
+                    if (ChunkReader.isBuiltIn(field) || PushedLabels.isNameList(field)) return;
+                    String name = shownName(field, Values.text(value));
+                    if (!isField(name) || !showsStored(name)) return;
+                    if (name.equals(field) || !fields.containsKey(name))
+                        fields.put(name, Values.text(value));
+                });
         return fields;
     }
 

@@ -17,16 +17,13 @@ public record Labels(String text) implements Comparable<Labels> {
     public static Labels of(Map<String, String> labels) {
         var text = new StringBuilder("{");
         new TreeMap<>(labels)
-                .forEach(
-                        (name, value) -> {
-                            if (value.isEmpty()) return;
-                            QueryWork.count(QueryWork.ITEM_STEPS + value.length());
-                            QueryWork.requireRoom(4L * (text.length() + value.length()));
-                            if (text.length() > 1) text.append(", ");
-                            text.append(name)
-                                    .append('=')
-                                    .append(QueryArgument.string(value).text());
-                        });
+                .forEach((name, value) -> {
+                    if (value.isEmpty()) return;
+                    QueryWork.count(QueryWork.ITEM_STEPS + value.length());
+                    QueryWork.requireRoom(4L * (text.length() + value.length()));
+                    if (text.length() > 1) text.append(", ");
+                    text.append(name).append('=').append(QueryArgument.string(value).text());
+                });
         return new Labels(text.append('}').toString());
     }
 

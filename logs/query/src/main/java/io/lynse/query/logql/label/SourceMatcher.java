@@ -26,17 +26,16 @@ final class SourceMatcher {
 
     static ChunkFilter filter(String label, String value) {
         String field = Row.resolveAlias(label);
-        return ChunkFilter.ofChunks(
-                (stream, reader, rows) -> {
-                    FieldColumn column = reader.column(field);
-                    if (column == null) rows.clear();
-                    else column.retain(rows, code -> value.equals(column.value(code)));
-                    rows.and(
-                            new ChunkLabels(stream, reader)
-                                    .partition(rows, scheme -> isOfRequest(scheme, label))
-                                    .getOrDefault(true, new BitSet()));
-                    clearExtracted(reader, label, value, rows);
-                });
+        return ChunkFilter.ofChunks((stream, reader, rows) -> {
+            FieldColumn column = reader.column(field);
+            if (column == null) rows.clear();
+            else column.retain(rows, code -> value.equals(column.value(code)));
+            rows.and(
+                    new ChunkLabels(stream, reader)
+                            .partition(rows, scheme -> isOfRequest(scheme, label))
+                            .getOrDefault(true, new BitSet()));
+            clearExtracted(reader, label, value, rows);
+        });
     }
 
     private static boolean isOfRequest(LabelScheme scheme, String label) {

@@ -84,27 +84,21 @@ final class BinaryOperation implements StepSource {
         } else if (binary.right() instanceof MetricExpr.Scalar(double scalar)) {
             left.forEach(step, sample -> add(sample, sample.value(), scalar, result));
         } else if (binary.operator() == Operator.OR) {
-            matches.forEachPartition(
-                    () -> {
-                        left.forEach(
-                                step,
-                                matches.isFirstPartition()
-                                        ? result.andThen(this::keep)
-                                        : this::keep);
-                        right.forEach(step, filter(false, result));
-                    });
+            matches.forEachPartition(() -> {
+                left.forEach(
+                        step, matches.isFirstPartition() ? result.andThen(this::keep) : this::keep);
+                right.forEach(step, filter(false, result));
+            });
         } else if (binary.operator().isSetOperator()) {
-            matches.forEachPartition(
-                    () -> {
-                        right.forEach(step, this::keep);
-                        left.forEach(step, filter(binary.operator() == Operator.AND, result));
-                    });
+            matches.forEachPartition(() -> {
+                right.forEach(step, this::keep);
+                left.forEach(step, filter(binary.operator() == Operator.AND, result));
+            });
         } else {
-            matches.forEachPartition(
-                    () -> {
-                        (swapped ? left : right).forEach(step, this::keep);
-                        (swapped ? right : left).forEach(step, join(result));
-                    });
+            matches.forEachPartition(() -> {
+                (swapped ? left : right).forEach(step, this::keep);
+                (swapped ? right : left).forEach(step, join(result));
+            });
         }
     }
 

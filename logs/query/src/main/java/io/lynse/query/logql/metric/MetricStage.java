@@ -148,13 +148,11 @@ public final class MetricStage implements SourceStage {
                     new PartitionedGroups<>(
                             () -> VectorAccumulator.of(function, aggregate.count()), run.budget());
             return (step, consumer) ->
-                    groups.forEachPartition(
-                            () -> {
-                                source.forEach(
-                                        step,
-                                        sample -> groups.add(keys.apply(sample.labels()), sample));
-                                groups.states().forEach((key, state) -> state.emit(key, consumer));
-                            });
+                    groups.forEachPartition(() -> {
+                        source.forEach(
+                                step, sample -> groups.add(keys.apply(sample.labels()), sample));
+                        groups.states().forEach((key, state) -> state.emit(key, consumer));
+                    });
         };
     }
 

@@ -58,12 +58,11 @@ public record LineFilter(List<Alternative> alternatives, boolean negated)
             return new Alternative(
                     search::matches,
                     search.literals().stream()
-                            .map(
-                                    each ->
-                                            longestAsciiPart(
-                                                    search.ignoresCase()
-                                                            ? each.text().replaceAll("[ks]", "\n")
-                                                            : each.text()))
+                            .map(each ->
+                                    longestAsciiPart(
+                                            search.ignoresCase()
+                                                    ? each.text().replaceAll("[ks]", "\n")
+                                                    : each.text()))
                             .toList(),
                     false);
         }

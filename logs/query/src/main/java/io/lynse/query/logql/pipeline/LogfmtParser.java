@@ -75,9 +75,8 @@ public sealed interface LogfmtParser extends LineParser {
                         return true;
                     };
             boolean isValid = readPairs(line.line(), strict, wantedKeys, collect);
-            keys.forEach(
-                    (name, key) ->
-                            line.set(line.extractedName(name), values.getOrDefault(key, "")));
+            keys.forEach((name, key) ->
+                    line.set(line.extractedName(name), values.getOrDefault(key, "")));
             boolean isComplete = values.size() == keys.size() && demand.isMetBy(line);
             if (!isValid && !isComplete) fail(line);
             return true;

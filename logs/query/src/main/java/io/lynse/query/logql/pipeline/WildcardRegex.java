@@ -42,11 +42,10 @@ public final class WildcardRegex {
             String text, com.google.re2j.Pattern regex, boolean isSearch) {
         Predicate<String> general =
                 LiteralRegex.prefilter(text)
-                        .and(
-                                value ->
-                                        isSearch
-                                                ? Regexes.matcher(regex, value).find()
-                                                : Regexes.matcher(regex, value).matches());
+                        .and(value ->
+                                isSearch
+                                        ? Regexes.matcher(regex, value).find()
+                                        : Regexes.matcher(regex, value).matches());
         List<Alternative> alternatives = parse(text, isSearch);
         if (alternatives == null) return general;
         return value -> {

@@ -102,11 +102,8 @@ public final class LogQlParser {
             throw in.invalid(start, "bool applies only to comparisons");
         MetricExpr.Matching matching = matching();
         MetricExpr right =
-                in.nested(
-                        () ->
-                                expression(
-                                        operator.precedence()
-                                                + (operator == Operator.POWER ? 0 : 1)));
+                in.nested(() ->
+                        expression(operator.precedence() + (operator == Operator.POWER ? 0 : 1)));
         boolean hasScalar = left instanceof MetricExpr.Scalar || right instanceof MetricExpr.Scalar;
         if (hasScalar && operator.isSetOperator())
             throw in.invalid(
@@ -140,11 +137,10 @@ public final class LogQlParser {
     }
 
     private List<String> names() {
-        return in.inParentheses(
-                () ->
-                        in.at(")")
-                                ? List.<String>of()
-                                : in.list(",", in::name).stream().distinct().toList());
+        return in.inParentheses(() ->
+                in.at(")")
+                        ? List.<String>of()
+                        : in.list(",", in::name).stream().distinct().toList());
     }
 
     private MetricExpr operand() {

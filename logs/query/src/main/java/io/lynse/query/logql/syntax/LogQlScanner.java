@@ -82,11 +82,10 @@ final class LogQlScanner {
     /** Returns whether one of these symbols or keywords is next. Keywords have any case. */
     boolean at(String... tokens) {
         return Stream.of(tokens)
-                .anyMatch(
-                        token ->
-                                Character.isLetter(token.charAt(0))
-                                        ? peek(NAME).equalsIgnoreCase(token)
-                                        : text.startsWith(token, at));
+                .anyMatch(token ->
+                        Character.isLetter(token.charAt(0))
+                                ? peek(NAME).equalsIgnoreCase(token)
+                                : text.startsWith(token, at));
     }
 
     boolean take(String token) {

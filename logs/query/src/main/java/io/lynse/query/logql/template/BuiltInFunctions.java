@@ -34,11 +34,8 @@ final class BuiltInFunctions {
                             TemplateFunction.of(
                                             call ->
                                                     call.from(1).stream()
-                                                            .anyMatch(
-                                                                    each ->
-                                                                            equal(
-                                                                                    call.get(0),
-                                                                                    each)),
+                                                            .anyMatch(each ->
+                                                                    equal(call.get(0), each)),
                                             ANY,
                                             ANY)
                                     .andMore(ANY)),

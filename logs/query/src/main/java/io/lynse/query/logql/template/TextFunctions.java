@@ -38,18 +38,16 @@ final class TextFunctions {
                     entry("TrimSpace", TRIM),
                     entry(
                             "trimAll",
-                            ofTwo(
-                                    call ->
-                                            trimEnd(
-                                                    trimStart(call.string(1), anyOf(call, 0)),
-                                                    anyOf(call, 0)))),
+                            ofTwo(call ->
+                                    trimEnd(
+                                            trimStart(call.string(1), anyOf(call, 0)),
+                                            anyOf(call, 0)))),
                     entry(
                             "Trim",
-                            ofTwo(
-                                    call ->
-                                            trimEnd(
-                                                    trimStart(call.string(0), anyOf(call, 1)),
-                                                    anyOf(call, 1)))),
+                            ofTwo(call ->
+                                    trimEnd(
+                                            trimStart(call.string(0), anyOf(call, 1)),
+                                            anyOf(call, 1)))),
                     entry("TrimLeft", ofTwo(call -> trimStart(call.string(0), anyOf(call, 1)))),
                     entry("TrimRight", ofTwo(call -> trimEnd(call.string(0), anyOf(call, 1)))),
                     entry(
@@ -66,14 +64,9 @@ final class TextFunctions {
                             ofTwo(call -> withoutSuffix(call.string(0), call.string(1)))),
                     entry(
                             "contains",
-                            ofTwo(
-                                    call ->
-                                            find(
-                                                            call.string(1),
-                                                            call.string(0),
-                                                            0,
-                                                            call.evaluation())
-                                                    >= 0)),
+                            ofTwo(call ->
+                                    find(call.string(1), call.string(0), 0, call.evaluation())
+                                            >= 0)),
                     entry("hasPrefix", ofTwo(call -> call.string(1).startsWith(call.string(0)))),
                     entry("hasSuffix", ofTwo(call -> call.string(1).endsWith(call.string(0)))),
                     entry(

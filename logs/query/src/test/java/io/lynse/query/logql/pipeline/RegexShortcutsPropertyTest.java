@@ -30,14 +30,13 @@ class RegexShortcutsPropertyTest {
 
     @Test
     void aListOfLiteralsMatchesLikeItsExpression() {
-        forEachCase(
-                (regex, text) -> {
-                    LiteralRegex literals = LiteralRegex.parse(regex.pattern());
-                    if (literals != null)
-                        assertThat(literals.matches(text))
-                                .as("seed %d: %s on %s", SEED, regex, text)
-                                .isEqualTo(regex.matches(text));
-                });
+        forEachCase((regex, text) -> {
+            LiteralRegex literals = LiteralRegex.parse(regex.pattern());
+            if (literals != null)
+                assertThat(literals.matches(text))
+                        .as("seed %d: %s on %s", SEED, regex, text)
+                        .isEqualTo(regex.matches(text));
+        });
     }
 
     @Test
@@ -66,26 +65,24 @@ class RegexShortcutsPropertyTest {
 
     @Test
     void eachMatchContainsANeedle() {
-        forEachCase(
-                (regex, text) -> {
-                    if (regex.matcher(text).find())
-                        assertThat(RegexNeedles.of(regex.pattern()))
-                                .as("seed %d: %s on %s", SEED, regex, text)
-                                .anyMatch(
-                                        text.replace('A', 'a').replace('B', 'b').replace('S', 's')
-                                                ::contains);
-                });
+        forEachCase((regex, text) -> {
+            if (regex.matcher(text).find())
+                assertThat(RegexNeedles.of(regex.pattern()))
+                        .as("seed %d: %s on %s", SEED, regex, text)
+                        .anyMatch(
+                                text.replace('A', 'a').replace('B', 'b').replace('S', 's')
+                                        ::contains);
+        });
     }
 
     @Test
     void eachMatchPassesThePrefilter() {
-        forEachCase(
-                (regex, text) -> {
-                    if (regex.matcher(text).find())
-                        assertThat(LiteralRegex.prefilter(regex.pattern()))
-                                .as("seed %d: %s", SEED, regex)
-                                .accepts(text);
-                });
+        forEachCase((regex, text) -> {
+            if (regex.matcher(text).find())
+                assertThat(LiteralRegex.prefilter(regex.pattern()))
+                        .as("seed %d: %s", SEED, regex)
+                        .accepts(text);
+        });
     }
 
     @ParameterizedTest

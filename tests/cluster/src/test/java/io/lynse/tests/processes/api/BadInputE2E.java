@@ -280,29 +280,26 @@ class BadInputE2E {
 
     static final List<Case> RECORD_CASES =
             Stream.of("add", "upsert")
-                    .flatMap(
-                            verb ->
-                                    Stream.of(
-                                            new Case(
-                                                    verb + ": fields that end too early",
-                                                    verb,
-                                                    recordBody(0, 1),
-                                                    400,
-                                                    "Serialization error"),
-                                            new Case(
-                                                    verb + ": fields with trailing bytes",
-                                                    verb,
-                                                    recordBody(1, 0),
-                                                    400,
-                                                    "Serialization error"),
-                                            new Case(
-                                                    verb + ": no ids",
-                                                    verb,
-                                                    new BinaryBodyBuilder()
-                                                            .vector(1, 2, 3, 4)
-                                                            .bytes(),
-                                                    400,
-                                                    "")))
+                    .flatMap(verb ->
+                            Stream.of(
+                                    new Case(
+                                            verb + ": fields that end too early",
+                                            verb,
+                                            recordBody(0, 1),
+                                            400,
+                                            "Serialization error"),
+                                    new Case(
+                                            verb + ": fields with trailing bytes",
+                                            verb,
+                                            recordBody(1, 0),
+                                            400,
+                                            "Serialization error"),
+                                    new Case(
+                                            verb + ": no ids",
+                                            verb,
+                                            new BinaryBodyBuilder().vector(1, 2, 3, 4).bytes(),
+                                            400,
+                                            "")))
                     .toList();
 
     @ParameterizedTest(name = "{0}")

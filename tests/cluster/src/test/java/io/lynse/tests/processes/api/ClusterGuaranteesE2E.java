@@ -84,41 +84,38 @@ class ClusterGuaranteesE2E {
         byte[] body = zeros(rows);
         List<Callable<List<Long>>> writers = new ArrayList<>();
         for (int writer = 0; writer < 4; writer++) {
-            writers.add(
-                    () -> {
-                        var ids = new ArrayList<Long>();
-                        for (int attempt = 0;
-                                ids.size() < batches * rows && attempt < 10 * batches;
-                                attempt++) {
-                            ids.addAll(addWithGeneratedIds(rows, body));
-                        }
-                        return ids;
-                    });
+            writers.add(() -> {
+                var ids = new ArrayList<Long>();
+                for (int attempt = 0;
+                        ids.size() < batches * rows && attempt < 10 * batches;
+                        attempt++) {
+                    ids.addAll(addWithGeneratedIds(rows, body));
+                }
+                return ids;
+            });
         }
         // Another client inserts ids that are about to be generated. The generator must skip them.
-        writers.add(
-                () -> {
-                    var ids = new ArrayList<Long>();
-                    for (long id = 0; id < 2_000; id += 97) {
-                        ApiResponse response =
-                                api.post(
-                                        "/add",
-                                        RequestBodies.merge(
-                                                ROWS,
-                                                Map.of(
-                                                        "ids",
-                                                        List.of(id),
-                                                        "vectors",
-                                                        List.of(List.of(1, 1)))));
-                        if (response.status() == 200) {
-                            ids.add(id);
-                        } else {
-                            assertThat(response.error())
-                                    .isEqualTo("external id " + id + " already exists");
-                        }
-                    }
-                    return ids;
-                });
+        writers.add(() -> {
+            var ids = new ArrayList<Long>();
+            for (long id = 0; id < 2_000; id += 97) {
+                ApiResponse response =
+                        api.post(
+                                "/add",
+                                RequestBodies.merge(
+                                        ROWS,
+                                        Map.of(
+                                                "ids",
+                                                List.of(id),
+                                                "vectors",
+                                                List.of(List.of(1, 1)))));
+                if (response.status() == 200) {
+                    ids.add(id);
+                } else {
+                    assertThat(response.error()).isEqualTo("external id " + id + " already exists");
+                }
+            }
+            return ids;
+        });
 
         var all = new ArrayList<Long>();
         for (List<Long> ids : inParallel(writers)) all.addAll(ids);
@@ -153,20 +150,19 @@ class ClusterGuaranteesE2E {
         List<Callable<Integer>> writers = new ArrayList<>();
         for (int writer = 0; writer < 8; writer++) {
             int number = writer;
-            writers.add(
-                    () ->
-                            api.post(
-                                            "/add",
-                                            RequestBodies.merge(
-                                                    ROWS,
-                                                    Map.of(
-                                                            "ids",
-                                                            List.of("race"),
-                                                            "vectors",
-                                                            List.of(List.of(number, 1)),
-                                                            "fields",
-                                                            List.of(Map.of("writer", number)))))
-                                    .status());
+            writers.add(() ->
+                    api.post(
+                                    "/add",
+                                    RequestBodies.merge(
+                                            ROWS,
+                                            Map.of(
+                                                    "ids",
+                                                    List.of("race"),
+                                                    "vectors",
+                                                    List.of(List.of(number, 1)),
+                                                    "fields",
+                                                    List.of(Map.of("writer", number)))))
+                            .status());
         }
 
         List<Integer> statuses = inParallel(writers);
@@ -230,19 +226,17 @@ class ClusterGuaranteesE2E {
                                     List.of(Map.of("row", row))));
             // Retry after overload or unavailable metadata. Both guarantee that nothing was
             // written; otherwise the retry would find its id taken.
-            writers.add(
-                    () ->
-                            await().atMost(120, SECONDS)
-                                    .pollInSameThread()
-                                    .pollDelay(Duration.ZERO)
-                                    .pollInterval(Duration.ofMillis(50))
-                                    .until(
-                                            () -> api.post("/add", add),
-                                            response ->
-                                                    response.status() != 429
-                                                            && !(response.status() == 503
-                                                                    && response
-                                                                            .isMetadataUnavailable())));
+            writers.add(() ->
+                    await().atMost(120, SECONDS)
+                            .pollInSameThread()
+                            .pollDelay(Duration.ZERO)
+                            .pollInterval(Duration.ofMillis(50))
+                            .until(
+                                    () -> api.post("/add", add),
+                                    response ->
+                                            response.status() != 429
+                                                    && !(response.status() == 503
+                                                            && response.isMetadataUnavailable())));
         }
         assertThat(inParallel(writers)).filteredOn(response -> response.status() != 200).isEmpty();
 
@@ -393,27 +387,23 @@ class ClusterGuaranteesE2E {
                                 "vectors",
                                 List.of(List.of(1, 0), List.of(2, 0), List.of(3, 0)))));
         await().atMost(60, SECONDS)
-                .untilAsserted(
-                        () -> {
-                            for (JsonNode group :
-                                    api.get("/cluster_info")
-                                            .orFail("info")
-                                            .params()
-                                            .get("shard_groups")) {
-                                JsonNode primary = group.at("/nodes/0");
-                                JsonNode replica = group.at("/nodes/1");
-                                assertThat(
-                                                List.of(
-                                                        primary.at("/role").asString(),
-                                                        replica.at("/role").asString()))
-                                        .containsExactly("primary", "replica");
-                                assertThat(replica.at("/last_lsn").longValue())
-                                        .isPositive()
-                                        .isEqualTo(primary.at("/last_lsn").longValue());
-                                assertThat(replica.at("/lag").longValue(-1)).isZero();
-                                assertThat(replica.at("/lag_seconds").doubleValue(-1)).isZero();
-                            }
-                        });
+                .untilAsserted(() -> {
+                    for (JsonNode group :
+                            api.get("/cluster_info").orFail("info").params().get("shard_groups")) {
+                        JsonNode primary = group.at("/nodes/0");
+                        JsonNode replica = group.at("/nodes/1");
+                        assertThat(
+                                        List.of(
+                                                primary.at("/role").asString(),
+                                                replica.at("/role").asString()))
+                                .containsExactly("primary", "replica");
+                        assertThat(replica.at("/last_lsn").longValue())
+                                .isPositive()
+                                .isEqualTo(primary.at("/last_lsn").longValue());
+                        assertThat(replica.at("/lag").longValue(-1)).isZero();
+                        assertThat(replica.at("/lag_seconds").doubleValue(-1)).isZero();
+                    }
+                });
         String metrics = api.get("/metrics").text();
         assertThat(
                         metrics.lines()

@@ -70,10 +70,9 @@ class CorrelationMemoryE2E {
     private static void ingest(Api api, String stream, int first, int count) throws IOException {
         String lines =
                 IntStream.range(first, first + count)
-                        .mapToObj(
-                                n ->
-                                        "ts=%d n=%d user=u%d %s"
-                                                .formatted(1_700_000_000 + n, n, n % 500, PADDING))
+                        .mapToObj(n ->
+                                "ts=%d n=%d user=u%d %s"
+                                        .formatted(1_700_000_000 + n, n, n % 500, PADDING))
                         .collect(Collectors.joining("\n"));
         api.send(
                         "POST",

@@ -94,11 +94,10 @@ record NumberedRows(int first, int count, int dimension) {
             byte[] comma = ascii(",");
             return IntStream.range(0, count)
                     .boxed()
-                    .flatMap(
-                            position ->
-                                    position == 0
-                                            ? Stream.of(value.apply(position))
-                                            : Stream.of(comma, value.apply(position)));
+                    .flatMap(position ->
+                            position == 0
+                                    ? Stream.of(value.apply(position))
+                                    : Stream.of(comma, value.apply(position)));
         }
     }
 

@@ -67,10 +67,9 @@ class DiskBudgetE2E {
             for (MemoryDisk disk : tight) disk.leaveFree((disk.usedBytes() - RESERVE_BYTES) / 3);
 
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(api.get("/api/v1/cluster/health").text())
-                                            .contains("no_space_for_replica"));
+                    .untilAsserted(() ->
+                            assertThat(api.get("/api/v1/cluster/health").text())
+                                    .contains("no_space_for_replica"));
             awaitReplicas(roomy, cluster.node(3), 2);
             for (MemoryDisk disk : tight) assertThat(disk.freeBytes()).isGreaterThan(SOFT_BYTES);
             lines.send(500);
@@ -87,24 +86,17 @@ class DiskBudgetE2E {
 
     private static void awaitReplicas(Node observer, Node node, int expected) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                EqualCluster.status(observer)
-                                                        .path("nodes")
-                                                        .valueStream()
-                                                        .filter(
-                                                                each ->
-                                                                        each.path("id")
-                                                                                .asString()
-                                                                                .equals(
-                                                                                        node
-                                                                                                .name()))
-                                                        .map(
-                                                                each ->
-                                                                        each.required("replicas")
-                                                                                .asInt()))
-                                        .containsExactly(expected));
+                .untilAsserted(() ->
+                        assertThat(
+                                        EqualCluster.status(observer)
+                                                .path("nodes")
+                                                .valueStream()
+                                                .filter(each ->
+                                                        each.path("id")
+                                                                .asString()
+                                                                .equals(node.name()))
+                                                .map(each -> each.required("replicas").asInt()))
+                                .containsExactly(expected));
     }
 
     private static void checkpoint(Api api) throws IOException {

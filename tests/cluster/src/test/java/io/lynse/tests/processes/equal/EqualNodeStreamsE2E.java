@@ -86,12 +86,9 @@ class EqualNodeStreamsE2E {
             FileCorruption.flipBitInLargestFile(segmentsUnder(data).getFirst());
 
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    victim.output()
-                                            .contains(
-                                                    "installed snapshot, replacing the local"
-                                                            + " data"));
+                    .until(() ->
+                            victim.output()
+                                    .contains("installed snapshot, replacing the local" + " data"));
             assertThat(victim.output()).contains("stream segment is corrupt");
             EqualCluster.awaitHealthy(victim, 3);
             await().atMost(TIMEOUT).until(() -> eventsOn(victim) == acknowledged.get());
@@ -102,10 +99,9 @@ class EqualNodeStreamsE2E {
     /** Returns the segments of a node, or none until the streams have a finished commit. */
     private static List<Path> segmentsUnder(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(
-                            file ->
-                                    file.toString().endsWith(".seg")
-                                            && Files.exists(file.resolveSibling("manifest_1")))
+            return files.filter(file ->
+                            file.toString().endsWith(".seg")
+                                    && Files.exists(file.resolveSibling("manifest_1")))
                     .toList();
         }
     }
@@ -144,10 +140,9 @@ class EqualNodeStreamsE2E {
     private static boolean hasPrimary(JsonNode status, Node node) {
         return status.path("nodes")
                 .valueStream()
-                .anyMatch(
-                        each ->
-                                each.path("id").asString().equals(node.name())
-                                        && each.path("primaries").asInt() > 0);
+                .anyMatch(each ->
+                        each.path("id").asString().equals(node.name())
+                                && each.path("primaries").asInt() > 0);
     }
 
     private void awaitMoreBatches() {

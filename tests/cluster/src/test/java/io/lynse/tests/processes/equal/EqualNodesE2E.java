@@ -119,10 +119,8 @@ class EqualNodesE2E {
     private static void assertReadableLog(Node node) {
         List<String> lines = node.output().lines().toList();
         assertThat(lines)
-                .noneMatch(
-                        line ->
-                                line.contains("\"stack_trace\"")
-                                        || line.contains("io.grpc.Context"));
+                .noneMatch(line ->
+                        line.contains("\"stack_trace\"") || line.contains("io.grpc.Context"));
         assertThat(lines)
                 .filteredOn(line -> line.contains("node state changed"))
                 .isNotEmpty()
@@ -207,10 +205,8 @@ class EqualNodesE2E {
                 status.path("nodes")
                         .valueStream()
                         .filter(node -> node.path("state").asString().equals("up"))
-                        .mapToInt(
-                                node ->
-                                        node.path("primaries").asInt()
-                                                + node.path("replicas").asInt())
+                        .mapToInt(node ->
+                                node.path("primaries").asInt() + node.path("replicas").asInt())
                         .summaryStatistics();
         return members.getSum() == 3 * GROUPS && members.getMax() - members.getMin() <= 1;
     }

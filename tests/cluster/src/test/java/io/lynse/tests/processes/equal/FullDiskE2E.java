@@ -47,13 +47,12 @@ class FullDiskE2E {
             loadAndFillDisks(api);
             // Another program takes all space that the node frees.
             await().ignoreExceptionsInstanceOf(IOException.class)
-                    .until(
-                            () -> {
-                                disks.getFirst().leaveFree(0);
-                                if (api.metric("lynse_log_stalled") == 1) return true;
-                                growLog(api.withTimeout(Duration.ofSeconds(2)));
-                                return false;
-                            });
+                    .until(() -> {
+                        disks.getFirst().leaveFree(0);
+                        if (api.metric("lynse_log_stalled") == 1) return true;
+                        growLog(api.withTimeout(Duration.ofSeconds(2)));
+                        return false;
+                    });
 
             api.call("/drop_collection", collection("large"));
 
@@ -87,13 +86,11 @@ class FullDiskE2E {
 
         // A merge or a log trim can free space before the node has checked its disk.
         await().pollInterval(Duration.ofSeconds(3))
-                .until(
-                        () -> {
-                            if (api.get("/api/v1/cluster/health").text().contains("disk_full"))
-                                return true;
-                            for (MemoryDisk disk : disks) disk.leaveFree(0);
-                            return false;
-                        });
+                .until(() -> {
+                    if (api.get("/api/v1/cluster/health").text().contains("disk_full")) return true;
+                    for (MemoryDisk disk : disks) disk.leaveFree(0);
+                    return false;
+                });
     }
 
     /** A full disk does not reject deletions. */

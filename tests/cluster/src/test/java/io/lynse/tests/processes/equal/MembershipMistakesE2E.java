@@ -104,10 +104,8 @@ class MembershipMistakesE2E {
             eventually(() -> assertThat(clusterId(seed)).isEqualTo(original));
             awaitVoters(seed, seed, others.getFirst(), others.getLast());
             assertReadableAndWritable(seed);
-            eventually(
-                    () ->
-                            assertThat(EqualCluster.isHealthy(EqualCluster.status(seed), 3))
-                                    .isTrue());
+            eventually(() ->
+                    assertThat(EqualCluster.isHealthy(EqualCluster.status(seed), 3)).isTrue());
 
             cluster.nodes().forEach(Node::kill);
             wipe(seed);
@@ -211,14 +209,9 @@ class MembershipMistakesE2E {
     private void recoverFrom(EqualCluster cluster, Node node, boolean mayLoseWrites)
             throws IOException {
         String clusterId = clusterId(node);
-        eventually(
-                () ->
-                        assertThat(
-                                        node.api()
-                                                .coordinatorStatus()
-                                                .at("/metadata/decides")
-                                                .asBoolean())
-                                .isFalse());
+        eventually(() ->
+                assertThat(node.api().coordinatorStatus().at("/metadata/decides").asBoolean())
+                        .isFalse());
         Result plan = recover(cluster, node);
         assertThat(plan.exitCode()).as(plan.output()).isEqualTo(2);
         assertThat(plan.output()).contains("--confirm-cluster " + clusterId);
@@ -262,11 +255,10 @@ class MembershipMistakesE2E {
         Map<String, ?> rows =
                 Map.of("ids", ids, "vectors", ids.stream().map(id -> List.of(id, 1L)).toList());
         eventually(() -> api.call("/upsert", RequestBodies.merge(POINTS, rows)));
-        eventually(
-                () ->
-                        new NumberedEvents(api, "app")
-                                .send(written, written + BATCH, "batch-" + written)
-                                .orFail("ingest"));
+        eventually(() ->
+                new NumberedEvents(api, "app")
+                        .send(written, written + BATCH, "batch-" + written)
+                        .orFail("ingest"));
         written += BATCH;
     }
 
@@ -275,28 +267,22 @@ class MembershipMistakesE2E {
         Api api = node.api();
         assertThat(api.callWithRetry("/collection_shape", POINTS).at("/shape/0").asInt())
                 .isEqualTo(written);
-        eventually(
-                () ->
-                        assertThat(new NumberedEvents(api, "app").stored())
-                                .isEqualTo(NumberedEvents.numbers(0, written)));
+        eventually(() ->
+                assertThat(new NumberedEvents(api, "app").stored())
+                        .isEqualTo(NumberedEvents.numbers(0, written)));
         api.callWithRetry("/create_database", Map.of("database_name", "db" + written));
     }
 
     private static void awaitVoters(Node node, Node... voters) {
-        eventually(
-                () -> {
-                    assertThat(EqualCluster.status(node).path("nodes").values())
-                            .filteredOn(each -> each.path("voter").asBoolean())
-                            .map(each -> each.path("id").asString())
-                            .containsExactlyInAnyOrderElementsOf(
-                                    Stream.of(voters).map(Node::name).toList());
-                    assertThat(
-                                    node.api()
-                                            .coordinatorStatus()
-                                            .at("/metadata/healthy_owners")
-                                            .asInt())
-                            .isEqualTo(voters.length);
-                });
+        eventually(() -> {
+            assertThat(EqualCluster.status(node).path("nodes").values())
+                    .filteredOn(each -> each.path("voter").asBoolean())
+                    .map(each -> each.path("id").asString())
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.of(voters).map(Node::name).toList());
+            assertThat(node.api().coordinatorStatus().at("/metadata/healthy_owners").asInt())
+                    .isEqualTo(voters.length);
+        });
     }
 
     private static String retention(Node node) throws IOException {

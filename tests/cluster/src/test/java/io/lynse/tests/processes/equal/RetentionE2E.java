@@ -64,12 +64,11 @@ class RetentionE2E {
             configure(cluster, cluster.node(1), "");
             cluster.node(1).start().awaitReady();
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    awaitProblem(odd, "retention_mismatch")
-                                            .path("subject")
-                                            .asString()
-                                            .contains("node-2"));
+                    .until(() ->
+                            awaitProblem(odd, "retention_mismatch")
+                                    .path("subject")
+                                    .asString()
+                                    .contains("node-2"));
             assertKept(odd, 2 * EVENTS);
             assertThat(retention(odd)).isEqualTo("30d");
 
@@ -345,13 +344,12 @@ class RetentionE2E {
                         .path("job")
                         .asString();
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                node.api()
-                                        .call("/cluster/backup/progress", Map.of("job", job))
-                                        .path("state")
-                                        .asString()
-                                        .equals("done"));
+                .until(() ->
+                        node.api()
+                                .call("/cluster/backup/progress", Map.of("job", job))
+                                .path("state")
+                                .asString()
+                                .equals("done"));
     }
 
     private static long eventsOfFirstGroup(Node node) {

@@ -88,11 +88,8 @@ public final class RetentionSteps {
                                         .json()
                                         .at("/data/problems")
                                         .valueStream()
-                                        .filter(
-                                                problem ->
-                                                        problem.path("code")
-                                                                .asString()
-                                                                .equals(code))
+                                        .filter(problem ->
+                                                problem.path("code").asString().equals(code))
                                         .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();

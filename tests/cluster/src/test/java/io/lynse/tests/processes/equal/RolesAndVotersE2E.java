@@ -73,14 +73,13 @@ class RolesAndVotersE2E {
             // With only one of the original voters left, a commit needs the vote of the meta node.
             seeds.get(1).kill();
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                // The response is an error, because the groups lack members.
-                                api.post("/create_database", Map.of("database_name", "later"));
-                                assertThat(api.clusterInfo().path("databases").values())
-                                        .map(JsonNode::asString)
-                                        .contains("later");
-                            });
+                    .untilAsserted(() -> {
+                        // The response is an error, because the groups lack members.
+                        api.post("/create_database", Map.of("database_name", "later"));
+                        assertThat(api.clusterInfo().path("databases").values())
+                                .map(JsonNode::asString)
+                                .contains("later");
+                    });
         }
     }
 
@@ -90,15 +89,11 @@ class RolesAndVotersE2E {
                 voters.stream().map(node -> clusterPort(node.port())).collect(Collectors.toSet());
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(
-                        () ->
-                                assertThat(api.coordinatorStatus().at("/metadata/owners").values())
-                                        .allMatch(owner -> owner.path("healthy").asBoolean())
-                                        .map(
-                                                owner ->
-                                                        URI.create(owner.path("uri").asString())
-                                                                .getPort())
-                                        .containsExactlyInAnyOrderElementsOf(ports));
+                .untilAsserted(() ->
+                        assertThat(api.coordinatorStatus().at("/metadata/owners").values())
+                                .allMatch(owner -> owner.path("healthy").asBoolean())
+                                .map(owner -> URI.create(owner.path("uri").asString()).getPort())
+                                .containsExactlyInAnyOrderElementsOf(ports));
     }
 
     private static Map<String, Integer> memberCounts(JsonNode status) {

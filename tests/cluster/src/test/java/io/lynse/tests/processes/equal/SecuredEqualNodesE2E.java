@@ -146,10 +146,8 @@ class SecuredEqualNodesE2E {
                             cluster.node(i)::output,
                             output ->
                                     output.lines()
-                                                    .filter(
-                                                            line ->
-                                                                    line.contains(
-                                                                            "TLS files reloaded"))
+                                                    .filter(line ->
+                                                            line.contains("TLS files reloaded"))
                                                     .count()
                                             >= count);
         }

@@ -289,18 +289,16 @@ class SmallClusterGuideE2E {
     private void awaitStatusCommand(int node, String... patterns) {
         List<String> arguments = List.of("status", "--url", api(node).base());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            Files.deleteIfExists(directory.resolve("status.log"));
-                            try (var command =
-                                    LynseProcess.startLynxdb(
-                                            "status", directory, Map.of(), arguments)) {
-                                assertThat(command.awaitExit()).as(command::output).isZero();
-                                for (String pattern : patterns) {
-                                    assertThat(command.output()).containsPattern(pattern);
-                                }
-                            }
-                        });
+                .untilAsserted(() -> {
+                    Files.deleteIfExists(directory.resolve("status.log"));
+                    try (var command =
+                            LynseProcess.startLynxdb("status", directory, Map.of(), arguments)) {
+                        assertThat(command.awaitExit()).as(command::output).isZero();
+                        for (String pattern : patterns) {
+                            assertThat(command.output()).containsPattern(pattern);
+                        }
+                    }
+                });
     }
 
     private void awaitStatus(int node, Predicate<JsonNode> condition) {
@@ -317,10 +315,8 @@ class SmallClusterGuideE2E {
         return status.path("nodes")
                 .valueStream()
                 .filter(node -> node.path("state").asString().equals("up"))
-                .allMatch(
-                        node ->
-                                node.path("primaries").asInt() + node.path("replicas").asInt()
-                                        == members);
+                .allMatch(node ->
+                        node.path("primaries").asInt() + node.path("replicas").asInt() == members);
     }
 
     /** Sends a batch like a log shipper, which retries with the same idempotency key. */

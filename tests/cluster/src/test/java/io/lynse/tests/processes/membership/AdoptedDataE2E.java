@@ -59,10 +59,8 @@ class AdoptedDataE2E {
             try (var first = adopt("first", cluster.directory(), source, destination)) {
                 await().atMost(Duration.ofMinutes(2))
                         .pollInterval(Duration.ofMillis(20))
-                        .until(
-                                () ->
-                                        !first.isAlive()
-                                                || first.output().contains("copying stream big"));
+                        .until(() ->
+                                !first.isAlive() || first.output().contains("copying stream big"));
                 assertThat(first.output()).contains("copying stream big");
                 first.kill();
             }
@@ -92,13 +90,12 @@ class AdoptedDataE2E {
         List<Integer> even = IntStream.range(0, ROWS / 2).mapToObj(n -> 2 * n).toList();
         List<?> sparse =
                 even.stream()
-                        .map(
-                                n ->
-                                        Map.of(
-                                                "indices",
-                                                List.of(n, 4_294_967_295L),
-                                                "values",
-                                                List.of(0.1, -n - 1)))
+                        .map(n ->
+                                Map.of(
+                                        "indices",
+                                        List.of(n, 4_294_967_295L),
+                                        "values",
+                                        List.of(0.1, -n - 1)))
                         .toList();
         call(api, "/add_sparse_vectors", Map.of("ids", even, "vectors", sparse));
 
@@ -143,13 +140,9 @@ class AdoptedDataE2E {
         // Blocks of a hundred events have one time and one host, and every line occurs twice.
         String lines =
                 IntStream.range(0, EVENTS)
-                        .mapToObj(
-                                n ->
-                                        "ts=%d host=web-%d n=%d"
-                                                .formatted(
-                                                        1_700_000_000 + n / 100,
-                                                        n / 100 % 7,
-                                                        n / 2))
+                        .mapToObj(n ->
+                                "ts=%d host=web-%d n=%d"
+                                        .formatted(1_700_000_000 + n / 100, n / 100 % 7, n / 2))
                         .collect(Collectors.joining("\n"));
         ingest(api, "/api/v1/ingest/raw", "big", lines);
         ingest(

@@ -64,13 +64,11 @@ class CopiedDirectoryE2E {
             replica.start().awaitReady();
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .untilAsserted(
-                            () -> {
-                                assertThat(node(replica).path("state").asString())
-                                        .isEqualTo("copied_node");
-                                assertThat(node(replica).path("reason").asString())
-                                        .contains(primary.uri(), "--adopt-copy");
-                            });
+                    .untilAsserted(() -> {
+                        assertThat(node(replica).path("state").asString()).isEqualTo("copied_node");
+                        assertThat(node(replica).path("reason").asString())
+                                .contains(primary.uri(), "--adopt-copy");
+                    });
             assertThat(group.state(replica)).isEqualTo("stale");
             replica.stop();
 
@@ -119,11 +117,10 @@ class CopiedDirectoryE2E {
             group.awaitCommand("add-replica", added);
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(
-                            () ->
-                                    info().at("/shard_groups/1/replicas/0/state")
-                                            .asString()
-                                            .equals("active"));
+                    .until(() ->
+                            info().at("/shard_groups/1/replicas/0/state")
+                                    .asString()
+                                    .equals("active"));
             assertThat(
                             Files.list(adopted.dataDirectory())
                                     .map(file -> file.getFileName().toString()))

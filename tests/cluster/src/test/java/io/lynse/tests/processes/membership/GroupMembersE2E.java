@@ -113,29 +113,24 @@ class GroupMembersE2E {
     @Test
     @Order(2)
     void addsReplicaUnderLoad() throws IOException {
-        underLoad(
-                () -> {
-                    group.awaitCommand("add-replica", memberBody(second));
-                    group.awaitCommand("add-replica", memberBody(second));
-                    group.awaitState(second, "active");
-                });
+        underLoad(() -> {
+            group.awaitCommand("add-replica", memberBody(second));
+            group.awaitCommand("add-replica", memberBody(second));
+            group.awaitState(second, "active");
+        });
     }
 
     @Test
     @Order(3)
     void rebuildsReplicaUnderLoad() throws IOException {
-        underLoad(
-                () -> {
-                    group.awaitCommand("rebuild", memberBody(second));
-                    await().atMost(TIMEOUT)
-                            .until(
-                                    () ->
-                                            second.output()
-                                                    .contains("an operator requested a rebuild"));
-                    group.awaitState(second, "active");
-                    group.awaitCommand("mark-stale", memberBody(second));
-                    group.awaitState(second, "active");
-                });
+        underLoad(() -> {
+            group.awaitCommand("rebuild", memberBody(second));
+            await().atMost(TIMEOUT)
+                    .until(() -> second.output().contains("an operator requested a rebuild"));
+            group.awaitState(second, "active");
+            group.awaitCommand("mark-stale", memberBody(second));
+            group.awaitState(second, "active");
+        });
     }
 
     @Test
@@ -168,17 +163,15 @@ class GroupMembersE2E {
     @Test
     @Order(5)
     void removedMemberCanRejoin() throws IOException {
-        underLoad(
-                () -> {
-                    group.awaitCommand("remove-replica", memberBody(first));
-                    assertThat(group.state(first)).isEmpty();
-                    group.awaitCommand("remove-replica", memberBody(first));
-                });
-        underLoad(
-                () -> {
-                    group.awaitCommand("add-replica", memberBody(first));
-                    group.awaitState(first, "active");
-                });
+        underLoad(() -> {
+            group.awaitCommand("remove-replica", memberBody(first));
+            assertThat(group.state(first)).isEmpty();
+            group.awaitCommand("remove-replica", memberBody(first));
+        });
+        underLoad(() -> {
+            group.awaitCommand("add-replica", memberBody(first));
+            group.awaitState(first, "active");
+        });
     }
 
     @Test
@@ -210,10 +203,8 @@ class GroupMembersE2E {
 
     private void awaitProblem(ProblemCode code, String... details) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                StatusProblems.assertReports(
-                                        group.api().clusterInfo(), code, details));
+                .untilAsserted(() ->
+                        StatusProblems.assertReports(group.api().clusterInfo(), code, details));
     }
 
     @Test
@@ -223,14 +214,13 @@ class GroupMembersE2E {
         first.start().awaitReady();
         Map<String, ?> forced = Map.of("group", "sg0", "to", first.uri());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertRejected(
-                                        400,
-                                        group.sendCommand("force-promote", forced),
-                                        "accept_data_loss",
-                                        "LSN",
-                                        "permanently lost"));
+                .untilAsserted(() ->
+                        assertRejected(
+                                400,
+                                group.sendCommand("force-promote", forced),
+                                "accept_data_loss",
+                                "LSN",
+                                "permanently lost"));
         assertThat(group.state(first)).isEqualTo("stale");
         JsonNode result =
                 group.awaitCommand(
@@ -240,11 +230,10 @@ class GroupMembersE2E {
         assertThat(result.path("unconfirmed").toString()).contains(second.uri());
         assertThat(group.coordinator().output()).contains("was force-promoted to epoch");
         assertThat(group.promotions("forced")).isPositive();
-        underLoad(
-                () -> {
-                    second.start().awaitReady();
-                    group.awaitState(second, "active");
-                });
+        underLoad(() -> {
+            second.start().awaitReady();
+            group.awaitState(second, "active");
+        });
     }
 
     private static Map<String, ?> memberBody(Node node) {

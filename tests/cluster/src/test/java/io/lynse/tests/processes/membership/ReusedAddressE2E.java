@@ -75,10 +75,9 @@ class ReusedAddressE2E {
             // The coordinator and the primary must both have connected to the wrong node.
             for (String report : List.of("/nodes/1/reason", "/nodes/0/unreached")) {
                 await().atMost(TIMEOUT)
-                        .untilAsserted(
-                                () ->
-                                        assertThat(group(api).at(report).toString())
-                                                .contains("reached c.lynse.test"));
+                        .untilAsserted(() ->
+                                assertThat(group(api).at(report).toString())
+                                        .contains("reached c.lynse.test"));
             }
 
             returned.start();
@@ -86,10 +85,9 @@ class ReusedAddressE2E {
 
             awaitReplica(api, "active");
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(group(api).at("/nodes/1/state").asString())
-                                            .isEqualTo("healthy"));
+                    .untilAsserted(() ->
+                            assertThat(group(api).at("/nodes/1/state").asString())
+                                    .isEqualTo("healthy"));
             assertThat(group(api).at("/replicas/0/node_id").asString()).isEqualTo(replicaId);
             assertThat(empty.api().get("/list_databases").json().at("/params/databases")).isEmpty();
         }
@@ -118,10 +116,8 @@ class ReusedAddressE2E {
 
     private static void awaitReplica(Api api, String state) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(group(api).at("/replicas/0/state").asString())
-                                        .isEqualTo(state));
+                .untilAsserted(() ->
+                        assertThat(group(api).at("/replicas/0/state").asString()).isEqualTo(state));
     }
 
     private static JsonNode group(Api api) throws IOException {

@@ -150,20 +150,17 @@ class SwitchoverE2E {
                         await("a file is corrupted")
                                 .atMost(TIMEOUT)
                                 .ignoreExceptions()
-                                .untilAsserted(
-                                        () ->
-                                                FileCorruption.flipBitInLargestFile(
-                                                        old.dataDirectory()
-                                                                .resolve("collections")));
+                                .untilAsserted(() ->
+                                        FileCorruption.flipBitInLargestFile(
+                                                old.dataDirectory().resolve("collections")));
                         group.awaitState(next, "primary");
                         await().atMost(TIMEOUT)
-                                .until(
-                                        () ->
-                                                old.output()
-                                                        .substring(before)
-                                                        .contains(
-                                                                "installed snapshot, replacing the"
-                                                                        + " local data"));
+                                .until(() ->
+                                        old.output()
+                                                .substring(before)
+                                                .contains(
+                                                        "installed snapshot, replacing the"
+                                                                + " local data"));
                         group.awaitState(old, "active");
                     });
         }
@@ -183,13 +180,11 @@ class SwitchoverE2E {
         try {
             // Warm up first, because cold code is slower than a switchover.
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    clients.stream()
-                                            .allMatch(
-                                                    client ->
-                                                            client.requests() >= WARM_REQUESTS
-                                                                    || !client.isAlive()));
+                    .until(() ->
+                            clients.stream()
+                                    .allMatch(client ->
+                                            client.requests() >= WARM_REQUESTS
+                                                    || !client.isAlive()));
             steps.run();
         } finally {
             for (Traffic client : clients) client.close();

@@ -135,11 +135,9 @@ class CoordinatorsE2E {
         assertThat(isLeader(second)).isTrue();
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(info(first).at("/databases"))
-                                        .contains(
-                                                Api.JSON.getNodeFactory().stringNode("meanwhile")));
+                .untilAsserted(() ->
+                        assertThat(info(first).at("/databases"))
+                                .contains(Api.JSON.getNodeFactory().stringNode("meanwhile")));
         for (int group = 0; group < 3; group++) {
             assertThat(info(second).at("/shard_groups/" + group + "/primary_epoch"))
                     .isEqualTo(afterTakeover.at("/shard_groups/" + group + "/primary_epoch"));
@@ -208,21 +206,19 @@ class CoordinatorsE2E {
         Node twin = startCoordinator("c1-twin", "c1");
         awaitRole(twin, "standby");
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(status(twin).path("warning").asString())
-                                        .contains(
-                                                "another process with coordinator id c1",
-                                                first.uri(),
-                                                "--coordinator-id"));
+                .untilAsserted(() ->
+                        assertThat(status(twin).path("warning").asString())
+                                .contains(
+                                        "another process with coordinator id c1",
+                                        first.uri(),
+                                        "--coordinator-id"));
         // The error is logged after the next heartbeat of the first process.
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(twin.output())
-                                        .contains(
-                                                "another process with this --coordinator-id is"
-                                                        + " running"));
+                .untilAsserted(() ->
+                        assertThat(twin.output())
+                                .contains(
+                                        "another process with this --coordinator-id is"
+                                                + " running"));
         second.kill();
         awaitLeadership(first);
         assertThat(isLeader(twin)).isFalse();

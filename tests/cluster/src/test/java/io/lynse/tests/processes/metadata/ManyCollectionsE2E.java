@@ -64,14 +64,9 @@ class ManyCollectionsE2E {
     void newCoordinatorSeesAllConcurrentlyCreatedCollections() throws Exception {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                first.api()
-                                                .post(
-                                                        "/create_database",
-                                                        Map.of("database_name", "db"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        first.api().post("/create_database", Map.of("database_name", "db")).status()
+                                == 200);
         createAll();
 
         long start = System.nanoTime();
@@ -106,20 +101,18 @@ class ManyCollectionsE2E {
         try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
             List<Future<ApiResponse>> responses =
                     IntStream.range(0, COLLECTIONS)
-                            .mapToObj(
-                                    i ->
-                                            clients.submit(
-                                                    () ->
-                                                            first.api()
-                                                                    .post(
-                                                                            "/required_collection",
-                                                                            Map.of(
-                                                                                    "database_name",
-                                                                                    "db",
-                                                                                    "collection_name",
-                                                                                    "c" + i,
-                                                                                    "dim",
-                                                                                    1))))
+                            .mapToObj(i ->
+                                    clients.submit(() ->
+                                            first.api()
+                                                    .post(
+                                                            "/required_collection",
+                                                            Map.of(
+                                                                    "database_name",
+                                                                    "db",
+                                                                    "collection_name",
+                                                                    "c" + i,
+                                                                    "dim",
+                                                                    1))))
                             .toList();
             for (Future<ApiResponse> response : responses) {
                 assertThat(response.get().status()).as("%s", response.get()).isEqualTo(200);

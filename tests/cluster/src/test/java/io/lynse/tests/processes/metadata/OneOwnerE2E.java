@@ -60,12 +60,11 @@ class OneOwnerE2E {
         Repository.deleteAll(owner.dataDirectory());
         owner.start().awaitReady();
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                StatusProblems.assertReports(
-                                        metadata(),
-                                        ProblemCode.OWNER_DATA_LOST,
-                                        "metadata recover --from-cache"));
+                .untilAsserted(() ->
+                        StatusProblems.assertReports(
+                                metadata(),
+                                ProblemCode.OWNER_DATA_LOST,
+                                "metadata recover --from-cache"));
         upsert("without");
         ApiResponse rejected =
                 coordinator.api().post("/create_database", Map.of("database_name", "more"));
@@ -127,15 +126,14 @@ class OneOwnerE2E {
     private void changeOwners(String... uris) {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                coordinator
-                                                .api()
-                                                .post(
-                                                        "/cluster/change-owners",
-                                                        Map.of("owners", List.of(uris)))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        coordinator
+                                        .api()
+                                        .post(
+                                                "/cluster/change-owners",
+                                                Map.of("owners", List.of(uris)))
+                                        .status()
+                                == 200);
     }
 
     private JsonNode metadata() throws IOException {
@@ -145,21 +143,20 @@ class OneOwnerE2E {
     private void upsert(String id) {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                coordinator
-                                                .api()
-                                                .post(
-                                                        "/upsert",
-                                                        RequestBodies.merge(
-                                                                ROWS,
-                                                                Map.of(
-                                                                        "ids",
-                                                                        List.of(id),
-                                                                        "vectors",
-                                                                        List.of(List.of(1.0)))))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        coordinator
+                                        .api()
+                                        .post(
+                                                "/upsert",
+                                                RequestBodies.merge(
+                                                        ROWS,
+                                                        Map.of(
+                                                                "ids",
+                                                                List.of(id),
+                                                                "vectors",
+                                                                List.of(List.of(1.0)))))
+                                        .status()
+                                == 200);
     }
 
     private JsonNode read(String id) throws IOException {
@@ -172,15 +169,12 @@ class OneOwnerE2E {
     private void awaitCreated(String database) {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                coordinator
-                                                .api()
-                                                .post(
-                                                        "/create_database",
-                                                        Map.of("database_name", database))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        coordinator
+                                        .api()
+                                        .post("/create_database", Map.of("database_name", database))
+                                        .status()
+                                == 200);
     }
 
     /** The exit code and output of a command. */

@@ -69,15 +69,12 @@ class OwnersLostE2E {
         cluster.start().awaitReady();
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                coordinator
-                                                .api()
-                                                .post(
-                                                        "/create_database",
-                                                        Map.of("database_name", "kept"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        coordinator
+                                        .api()
+                                        .post("/create_database", Map.of("database_name", "kept"))
+                                        .status()
+                                == 200);
         coordinator
                 .api()
                 .callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
@@ -268,15 +265,12 @@ class OwnersLostE2E {
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                coordinator
-                                                .api()
-                                                .post(
-                                                        "/create_database",
-                                                        Map.of("database_name", database))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        coordinator
+                                        .api()
+                                        .post("/create_database", Map.of("database_name", database))
+                                        .status()
+                                == 200);
     }
 
     private static long millisSince(long start) {
@@ -289,15 +283,11 @@ class OwnersLostE2E {
                         () ->
                                 IntStream.range(0, owners.size())
                                         .mapToObj(owners::get)
-                                        .filter(
-                                                owner ->
-                                                        describe(owner)
-                                                                .filter(
-                                                                        report ->
-                                                                                report.getRole()
-                                                                                        .equals(
-                                                                                                "leader"))
-                                                                .isPresent())
+                                        .filter(owner ->
+                                                describe(owner)
+                                                        .filter(report ->
+                                                                report.getRole().equals("leader"))
+                                                        .isPresent())
                                         .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();

@@ -72,17 +72,15 @@ final class AlertsCluster implements AutoCloseable {
         cluster.start().awaitReady();
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                api().post("/create_database", Map.of("database_name", "watched"))
-                                                        .status()
-                                                == 200
-                                        && api().post(
-                                                                "/required_collection",
-                                                                RequestBodies.merge(
-                                                                        ROWS, Map.of("dim", DIM)))
-                                                        .status()
-                                                == 200);
+                .until(() ->
+                        api().post("/create_database", Map.of("database_name", "watched")).status()
+                                        == 200
+                                && api().post(
+                                                        "/required_collection",
+                                                        RequestBodies.merge(
+                                                                ROWS, Map.of("dim", DIM)))
+                                                .status()
+                                        == 200);
         for (int i = 0; i < LARGE_WRITES; i++) {
             await().atMost(TIMEOUT).until(() -> writeLargeBatch() == 200);
         }
@@ -174,48 +172,38 @@ final class AlertsCluster implements AutoCloseable {
 
     void rebuild(Node replica) {
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                api().post(
-                                                        "/cluster/rebuild",
-                                                        Map.of(
-                                                                "group",
-                                                                "sg0",
-                                                                "uri",
-                                                                replica.uri()))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        api().post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri()))
+                                        .status()
+                                == 200);
     }
 
     /** Writes asynchronously. A replica that misses the write leaves the in-sync set. */
     void writeRowsAsync() {
         Future<?> _ =
-                clients.submit(
-                        () ->
-                                api().post(
-                                                "/upsert",
-                                                RequestBodies.merge(
-                                                        ROWS,
-                                                        Map.of(
-                                                                "ids",
-                                                                SMALL_WRITE_IDS,
-                                                                "vectors",
-                                                                Collections.nCopies(
-                                                                        SMALL_WRITE_IDS.size(),
-                                                                        new float[DIM])))));
+                clients.submit(() ->
+                        api().post(
+                                        "/upsert",
+                                        RequestBodies.merge(
+                                                ROWS,
+                                                Map.of(
+                                                        "ids",
+                                                        SMALL_WRITE_IDS,
+                                                        "vectors",
+                                                        Collections.nCopies(
+                                                                SMALL_WRITE_IDS.size(),
+                                                                new float[DIM])))));
     }
 
     /** Starts concurrent writes and searches, and ignores their results. */
     void sendLoadAsync() {
         for (int i = 0; i < CONCURRENT_CLIENTS; i++) {
             Future<?> _ =
-                    clients.submit(
-                            () ->
-                                    api().post(
-                                                    "/search",
-                                                    RequestBodies.merge(
-                                                            ROWS,
-                                                            Map.of("vector", new float[DIM]))));
+                    clients.submit(() ->
+                            api().post(
+                                            "/search",
+                                            RequestBodies.merge(
+                                                    ROWS, Map.of("vector", new float[DIM]))));
             Future<?> _ = clients.submit(this::writeLargeBatch);
         }
     }

@@ -319,11 +319,10 @@ class AlertsRun {
         try {
             await().atMost(TIMEOUT)
                     .pollInterval(POLL_INTERVAL)
-                    .until(
-                            () -> {
-                                steps.run();
-                                return pending.isEmpty();
-                            });
+                    .until(() -> {
+                        steps.run();
+                        return pending.isEmpty();
+                    });
         } catch (ConditionTimeoutException late) {
             System.out.println("FAILED: still waiting for " + pending);
         }
@@ -334,12 +333,11 @@ class AlertsRun {
         prometheus
                 .get("/api/v1/alerts")
                 .path("alerts")
-                .forEach(
-                        alert -> {
-                            if (alert.path("state").asString().equals("firing")) {
-                                firing.add(alert.at("/labels/alertname").asString());
-                            }
-                        });
+                .forEach(alert -> {
+                    if (alert.path("state").asString().equals("firing")) {
+                        firing.add(alert.at("/labels/alertname").asString());
+                    }
+                });
         return firing;
     }
 

@@ -43,16 +43,11 @@ class EqualNodeAlertsE2E {
                             "/required_collection",
                             Map.of("database_name", "db", "collection_name", "rows", "dim", 2));
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    first.api()
-                                                            .get("/metrics")
-                                                            .orFail("/metrics")
-                                                            .text())
-                                            .containsPattern("lynse_rows\\{group=\"g01\",member=")
-                                            .containsPattern(
-                                                    "lynse_index_state\\{collection=\"rows\",.*member="));
+                    .untilAsserted(() ->
+                            assertThat(first.api().get("/metrics").orFail("/metrics").text())
+                                    .containsPattern("lynse_rows\\{group=\"g01\",member=")
+                                    .containsPattern(
+                                            "lynse_index_state\\{collection=\"rows\",.*member="));
             awaitOnlyLowDisk(prometheus);
 
             last.stop();
@@ -78,11 +73,10 @@ class EqualNodeAlertsE2E {
             cluster.withEnvironment(1, oneMemberPerGroup).start().awaitReady();
 
             eventually()
-                    .untilAsserted(
-                            () -> {
-                                assertThat(series(first, "lynse_rows")).hasSize(1);
-                                assertThat(series(first, "lynse_node_healthy")).hasSize(2);
-                            });
+                    .untilAsserted(() -> {
+                        assertThat(series(first, "lynse_rows")).hasSize(1);
+                        assertThat(series(first, "lynse_node_healthy")).hasSize(2);
+                    });
         }
     }
 
@@ -99,11 +93,10 @@ class EqualNodeAlertsE2E {
     /** Ignores the informational alerts about elections. */
     private static void awaitOnlyLowDisk(Prometheus prometheus) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(AlertsRun.firing(prometheus))
-                                        .filteredOn(alert -> !alert.endsWith("Changed"))
-                                        .containsExactly("LynseDiskLow"));
+                .untilAsserted(() ->
+                        assertThat(AlertsRun.firing(prometheus))
+                                .filteredOn(alert -> !alert.endsWith("Changed"))
+                                .containsExactly("LynseDiskLow"));
     }
 
     private static ConditionFactory eventually() {

@@ -76,11 +76,9 @@ class MonitoringE2E {
         Map<String, Object> rows = Map.of("database_name", "watched", "collection_name", "rows");
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                client.post("/create_database", Map.of("database_name", "watched"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        client.post("/create_database", Map.of("database_name", "watched")).status()
+                                == 200);
         client.callWithRetry("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
         client.call(
                 "/add",
@@ -163,25 +161,20 @@ class MonitoringE2E {
         try (var prometheus = Prometheus.start(configuration())) {
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () -> {
-                                JsonNode targets =
-                                        prometheus.get("/api/v1/targets").at("/activeTargets");
-                                assertThat(
-                                                targets.valueStream()
-                                                        .map(
-                                                                target ->
-                                                                        target.at("/health")
-                                                                                .asString()))
-                                        .as(targets.toString())
-                                        .containsExactly("up", "up", "up");
-                                JsonNode groups = prometheus.get("/api/v1/rules").at("/groups");
-                                assertThat(groups.findValues("health"))
-                                        .as("each rule was evaluated")
-                                        .hasSizeGreaterThan(15)
-                                        .extracting(JsonNode::asString)
-                                        .containsOnly("ok");
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode targets = prometheus.get("/api/v1/targets").at("/activeTargets");
+                        assertThat(
+                                        targets.valueStream()
+                                                .map(target -> target.at("/health").asString()))
+                                .as(targets.toString())
+                                .containsExactly("up", "up", "up");
+                        JsonNode groups = prometheus.get("/api/v1/rules").at("/groups");
+                        assertThat(groups.findValues("health"))
+                                .as("each rule was evaluated")
+                                .hasSizeGreaterThan(15)
+                                .extracting(JsonNode::asString)
+                                .containsOnly("ok");
+                    });
             for (String expression : dashboardExpressions()) {
                 String query =
                         expression.replace("$__rate_interval", "1m").replaceAll("\\$\\w+", ".*");

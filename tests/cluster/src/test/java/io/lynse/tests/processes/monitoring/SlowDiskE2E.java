@@ -104,11 +104,10 @@ class SlowDiskE2E {
 
     private static void writeUntil(Api api, ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () -> {
-                            api.callWithRetry("/upsert", ROW);
-                            assertion.run();
-                        });
+                .untilAsserted(() -> {
+                    api.callWithRetry("/upsert", ROW);
+                    assertion.run();
+                });
     }
 
     private static JsonNode health(Api api) throws IOException {

@@ -106,13 +106,11 @@ class AllMembersLostE2E {
     private void assertWaitsFor(Node node) throws IOException {
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(
-                        () -> {
-                            ApiResponse rejected = upsert(-1);
-                            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-                            assertThat(rejected.error())
-                                    .contains("sg0", "waiting for " + node.uri());
-                        });
+                .untilAsserted(() -> {
+                    ApiResponse rejected = upsert(-1);
+                    assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                    assertThat(rejected.error()).contains("sg0", "waiting for " + node.uri());
+                });
         StatusProblems.assertReports(
                 group.api().clusterInfo(), ProblemCode.PRIMARY_UNAVAILABLE, "sg0", node.uri());
     }

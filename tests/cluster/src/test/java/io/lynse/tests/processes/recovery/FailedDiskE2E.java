@@ -49,11 +49,10 @@ class FailedDiskE2E {
             Files.move(log, movedLog); // creating the next log segment will fail
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(
-                            () -> {
-                                write(group);
-                                return group.state(second).equals("primary");
-                            });
+                    .until(() -> {
+                        write(group);
+                        return group.state(second).equals("primary");
+                    });
             ApiResponse ready = first.api().get("/readyz");
             assertThat(ready.status()).isEqualTo(503);
             assertThat(ready.text()).contains("replication stopped", "to be restarted");

@@ -240,19 +240,18 @@ class KillEverythingE2E {
         Thread.ofPlatform()
                 .name("checkpoints")
                 .daemon()
-                .start(
-                        () -> {
-                            try {
+                .start(() -> {
+                    try {
+                        started.incrementAndGet();
+                        while (started.get() <= finishedBefore + 1) {
+                            if (cluster.api().post("/checkpoint", NAME).status() == 200) {
                                 started.incrementAndGet();
-                                while (started.get() <= finishedBefore + 1) {
-                                    if (cluster.api().post("/checkpoint", NAME).status() == 200) {
-                                        started.incrementAndGet();
-                                    }
-                                }
-                            } catch (IOException killed) {
-                                // Expected, because the test kills the processes.
                             }
-                        });
+                        }
+                    } catch (IOException killed) {
+                        // Expected, because the test kills the processes.
+                    }
+                });
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> started.get() > finishedBefore);

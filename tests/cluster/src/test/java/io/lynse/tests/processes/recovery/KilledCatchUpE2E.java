@@ -250,11 +250,10 @@ class KilledCatchUpE2E {
         group.awaitState(replica(), "active");
         await("all is applied")
                 .atMost(TIMEOUT)
-                .until(
-                        () ->
-                                report(replica())
-                                        .filter(report -> report.committedLsn().compareTo(end) >= 0)
-                                        .isPresent());
+                .until(() ->
+                        report(replica())
+                                .filter(report -> report.committedLsn().compareTo(end) >= 0)
+                                .isPresent());
         group.awaitSameRows(collection);
     }
 

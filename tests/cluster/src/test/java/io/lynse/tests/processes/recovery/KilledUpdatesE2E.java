@@ -84,10 +84,8 @@ class KilledUpdatesE2E {
             throws InterruptedException, ExecutionException {
         long target = acknowledged.get() + UPDATES_PER_PHASE;
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                acknowledged.get() >= target
-                                        || clients.stream().anyMatch(Future::isDone));
+                .until(() ->
+                        acknowledged.get() >= target || clients.stream().anyMatch(Future::isDone));
         for (Future<Long> client : clients) {
             if (client.isDone()) client.get();
         }

@@ -85,16 +85,15 @@ class PrimaryLostDuringRebuildE2E {
         primary.kill();
         Map<String, ?> forced = Map.of("group", "sg0", "to", replica.uri());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            ApiResponse rejected = group.sendCommand("force-promote", forced);
-                            assertThat(rejected.status()).as("%s", rejected).isEqualTo(400);
-                            assertThat(rejected.error())
-                                    .contains(
-                                            "accept_data_loss",
-                                            "Its data is corrupt",
-                                            "an operator requested a rebuild");
-                        });
+                .untilAsserted(() -> {
+                    ApiResponse rejected = group.sendCommand("force-promote", forced);
+                    assertThat(rejected.status()).as("%s", rejected).isEqualTo(400);
+                    assertThat(rejected.error())
+                            .contains(
+                                    "accept_data_loss",
+                                    "Its data is corrupt",
+                                    "an operator requested a rebuild");
+                });
         assertThat(group.state(replica)).isEqualTo("stale");
 
         group.awaitCommand(
@@ -106,14 +105,9 @@ class PrimaryLostDuringRebuildE2E {
                 Map.of("ids", List.of(ROWS), "vectors", List.of(new float[DIMENSION]));
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                group.api()
-                                                .post(
-                                                        "/upsert",
-                                                        RequestBodies.merge(collection, more))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        group.api().post("/upsert", RequestBodies.merge(collection, more)).status()
+                                == 200);
 
         primary.start().awaitReady();
         group.awaitState(primary, "primary");

@@ -83,14 +83,13 @@ class CertificatesE2E {
     @Test
     @Order(1)
     void rejectsKeyOfAnotherCertificate() {
-        assertThatThrownBy(
-                        () ->
-                                Tls.of(
-                                        new TlsSettings(
-                                                trusted.certificate(),
-                                                untrusted.privateKey(),
-                                                null,
-                                                false)))
+        assertThatThrownBy(() ->
+                        Tls.of(
+                                new TlsSettings(
+                                        trusted.certificate(),
+                                        untrusted.privateKey(),
+                                        null,
+                                        false)))
                 .hasMessageContaining("--tls-private-key")
                 .hasMessageContaining("match");
     }
@@ -99,10 +98,9 @@ class CertificatesE2E {
     @Order(2)
     void clientsReplicationAndMetadataUseTls() throws IOException {
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                api.post("/create_database", Map.of("database_name", "db")).status()
-                                        == 200);
+                .until(() ->
+                        api.post("/create_database", Map.of("database_name", "db")).status()
+                                == 200);
         api.callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
         api.call(
                 "/add",
@@ -153,12 +151,8 @@ class CertificatesE2E {
             cluster.coordinator().resume();
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(
-                            () ->
-                                    primaryStatus()
-                                            .path("state")
-                                            .asString()
-                                            .equals("wrong_certificate"));
+                    .until(() ->
+                            primaryStatus().path("state").asString().equals("wrong_certificate"));
             assertThat(primaryStatus().get("reason").stringValue())
                     .contains("certificate verification failed", "--tls-authority");
             await().atMost(TIMEOUT)

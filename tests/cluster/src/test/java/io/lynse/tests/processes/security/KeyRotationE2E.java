@@ -50,10 +50,9 @@ class KeyRotationE2E {
                             "LYNSE_ACCEPTED_API_KEYS",
                             accepted.isEmpty() ? "" : "client-" + accepted);
             ofShard()
-                    .forEach(
-                            (name, value) ->
-                                    environment.putIfAbsent(
-                                            name.replace("API_KEY", "SHARD_API_KEY"), value));
+                    .forEach((name, value) ->
+                            environment.putIfAbsent(
+                                    name.replace("API_KEY", "SHARD_API_KEY"), value));
             return environment;
         }
 
@@ -83,11 +82,9 @@ class KeyRotationE2E {
         Map<String, ?> rows = Map.of("database_name", "keys", "collection_name", "rows");
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () ->
-                                client.post("/create_database", Map.of("database_name", "keys"))
-                                                .status()
-                                        == 200);
+                .until(() ->
+                        client.post("/create_database", Map.of("database_name", "keys")).status()
+                                == 200);
         client.call("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
         awaitHealthy();
 
@@ -160,20 +157,18 @@ class KeyRotationE2E {
         await("a healthy cluster")
                 .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            JsonNode info = client.clusterInfo();
-                            return info.path("degraded_reasons").isEmpty()
-                                    && info.at("/shard_groups/0/replicas")
-                                                    .valueStream()
-                                                    .filter(
-                                                            replica ->
-                                                                    replica.path("state")
-                                                                            .asString()
-                                                                            .equals("active"))
-                                                    .count()
-                                            == 2;
-                        });
+                .until(() -> {
+                    JsonNode info = client.clusterInfo();
+                    return info.path("degraded_reasons").isEmpty()
+                            && info.at("/shard_groups/0/replicas")
+                                            .valueStream()
+                                            .filter(replica ->
+                                                    replica.path("state")
+                                                            .asString()
+                                                            .equals("active"))
+                                            .count()
+                                    == 2;
+                });
     }
 
     private void assertRejectedEverywhere(String key) throws IOException {

@@ -85,15 +85,13 @@ class KeysE2E {
     @Order(3)
     void nodeRequiresKeyOverGrpc() {
         assertThatThrownBy(() -> probe(new Metadata()))
-                .satisfies(
-                        rejected ->
-                                assertThat(Status.fromThrowable(rejected).getCode())
-                                        .isEqualTo(Status.Code.UNAUTHENTICATED));
+                .satisfies(rejected ->
+                        assertThat(Status.fromThrowable(rejected).getCode())
+                                .isEqualTo(Status.Code.UNAUTHENTICATED));
         assertThatThrownBy(() -> probe(bearer(WRONG_KEY)))
-                .satisfies(
-                        rejected ->
-                                assertThat(Status.fromThrowable(rejected).getCode())
-                                        .isEqualTo(Status.Code.UNAUTHENTICATED));
+                .satisfies(rejected ->
+                        assertThat(Status.fromThrowable(rejected).getCode())
+                                .isEqualTo(Status.Code.UNAUTHENTICATED));
         probe(bearer(SHARD_KEY));
     }
 
@@ -136,11 +134,10 @@ class KeysE2E {
             coordinator.start().awaitReady();
             Api client = coordinator.api().withKey(CLIENT_KEY);
             await().atMost(TIMEOUT)
-                    .until(
-                            () ->
-                                    client.post("/create_database", Map.of("database_name", "keys"))
-                                                    .status()
-                                            == 200);
+                    .until(() ->
+                            client.post("/create_database", Map.of("database_name", "keys"))
+                                            .status()
+                                    == 200);
             Map<String, Object> rows = Map.of("database_name", "keys", "collection_name", "rows");
             client.callWithRetry(
                     "/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
@@ -190,55 +187,47 @@ class KeysE2E {
                 Node.coordinator(coordinatorPort, directory, "--shard-api-key", WRONG_KEY)) {
             coordinator.start().awaitReady();
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                JsonNode node =
-                                        coordinator
-                                                .api()
-                                                .get("/cluster_info")
-                                                .orFail("info")
-                                                .params()
-                                                .at("/shard_groups/0/nodes/0");
-                                assertThat(node.get("state").stringValue()).isEqualTo("wrong_key");
-                                assertThat(node.get("reason").stringValue())
-                                        .contains("--shard-api-key");
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode node =
+                                coordinator
+                                        .api()
+                                        .get("/cluster_info")
+                                        .orFail("info")
+                                        .params()
+                                        .at("/shard_groups/0/nodes/0");
+                        assertThat(node.get("state").stringValue()).isEqualTo("wrong_key");
+                        assertThat(node.get("reason").stringValue()).contains("--shard-api-key");
+                    });
 
             // Retry, because a timeout is not reported as a rejected key.
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                ApiResponse rejected =
-                                        coordinator
-                                                .api()
-                                                .post(
-                                                        "/create_database",
-                                                        Map.of("database_name", "more"));
-                                assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-                                assertThat(rejected.error()).contains(shard.uri());
-                                assertThat(rejected.error())
-                                        .contains(
-                                                "rejects this coordinator's API key",
-                                                "--shard-api-key");
-                            });
+                    .untilAsserted(() -> {
+                        ApiResponse rejected =
+                                coordinator
+                                        .api()
+                                        .post("/create_database", Map.of("database_name", "more"));
+                        assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                        assertThat(rejected.error()).contains(shard.uri());
+                        assertThat(rejected.error())
+                                .contains("rejects this coordinator's API key", "--shard-api-key");
+                    });
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> {
-                                ApiResponse search =
-                                        coordinator
-                                                .api()
-                                                .post(
-                                                        "/search",
-                                                        Map.of(
-                                                                "database_name",
-                                                                "keys",
-                                                                "collection_name",
-                                                                "rows",
-                                                                "vector",
-                                                                List.of(1, 0)));
-                                assertThat(search.status()).as("%s", search).isEqualTo(503);
-                                assertThat(search.error()).contains("sg0").contains("key");
-                            });
+                    .untilAsserted(() -> {
+                        ApiResponse search =
+                                coordinator
+                                        .api()
+                                        .post(
+                                                "/search",
+                                                Map.of(
+                                                        "database_name",
+                                                        "keys",
+                                                        "collection_name",
+                                                        "rows",
+                                                        "vector",
+                                                        List.of(1, 0)));
+                        assertThat(search.status()).as("%s", search).isEqualTo(503);
+                        assertThat(search.error()).contains("sg0").contains("key");
+                    });
             assertNoKeyIsPrinted(coordinator.output());
         }
     }

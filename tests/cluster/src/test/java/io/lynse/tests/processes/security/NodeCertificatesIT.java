@@ -112,10 +112,9 @@ class NodeCertificatesIT {
         ManagedChannel channel =
                 NodeChannels.factory(null, presenting(foreign)).apply("127.0.0.1:" + grpcPort);
         try {
-            assertThatThrownBy(
-                            () ->
-                                    HealthGrpc.newBlockingStub(channel)
-                                            .check(HealthCheckRequest.getDefaultInstance()))
+            assertThatThrownBy(() ->
+                            HealthGrpc.newBlockingStub(channel)
+                                    .check(HealthCheckRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             rejected ->
@@ -237,13 +236,12 @@ class NodeCertificatesIT {
     /** Calls the node on both ports until the condition holds. Every call must succeed. */
     private static void callUntil(ShardClient client, Api http, Callable<Boolean> condition) {
         await().atMost(Server.TIMEOUT)
-                .until(
-                        () -> {
-                            boolean done = condition.call();
-                            assertThat(probe(client)).isInstanceOf(ProbeOutcome.Responded.class);
-                            assertThat(internalCall(http, PROBE).status()).isEqualTo(200);
-                            return done;
-                        });
+                .until(() -> {
+                    boolean done = condition.call();
+                    assertThat(probe(client)).isInstanceOf(ProbeOutcome.Responded.class);
+                    assertThat(internalCall(http, PROBE).status()).isEqualTo(200);
+                    return done;
+                });
     }
 
     private void assertRejected(Tls caller, String cause) throws IOException {

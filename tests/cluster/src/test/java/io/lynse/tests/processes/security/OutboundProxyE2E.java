@@ -94,10 +94,9 @@ class OutboundProxyE2E {
                     .contains("407", "HTTPS_PROXY");
 
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(node.output())
-                                            .contains("HTTP status 407", "the proxy requires"));
+                    .untilAsserted(() ->
+                            assertThat(node.output())
+                                    .contains("HTTP status 407", "the proxy requires"));
             assertThat(node.output()).doesNotContain(PASSWORD);
         }
     }

@@ -217,13 +217,12 @@ class ClusterGuideE2E {
         List<String> command =
                 List.of("cluster", "add-group", "sg2", added.uri(), "--url", api.base());
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            try (var process =
-                                    LynseProcess.start("add-group", directory, Map.of(), command)) {
-                                assertThat(process.awaitExit()).as(process::output).isZero();
-                            }
-                        });
+                .untilAsserted(() -> {
+                    try (var process =
+                            LynseProcess.start("add-group", directory, Map.of(), command)) {
+                        assertThat(process.awaitExit()).as(process::output).isZero();
+                    }
+                });
         Map<String, ?> migrated = collection("migrated");
         createCollection(migrated);
         await().atMost(TIMEOUT).until(() -> upsert(migrated, 0, acknowledged).status() == 200);
@@ -306,10 +305,9 @@ class ClusterGuideE2E {
     }
 
     private JsonNode awaitInSync() {
-        return awaitInfo(
-                info ->
-                        info.at("/shard_groups/0/leads").asBoolean()
-                                && replicaState(info).equals("active"));
+        return awaitInfo(info ->
+                info.at("/shard_groups/0/leads").asBoolean()
+                        && replicaState(info).equals("active"));
     }
 
     private Node awaitPrimary() {

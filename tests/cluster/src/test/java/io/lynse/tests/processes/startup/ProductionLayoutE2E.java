@@ -144,22 +144,18 @@ class ProductionLayoutE2E {
         Api first = startCoordinator("127.0.0.101", WITH_OWNERS);
         Api second = startCoordinator("127.0.0.102", WITH_OWNERS.replace("node-a", "node-b"));
         await().atMost(60, SECONDS)
-                .untilAsserted(
-                        () -> {
-                            assertThat(status(first).at("/role").asString()).isEqualTo("leader");
-                            assertThat(status(second).at("/role").asString()).isEqualTo("standby");
-                            assertThat(status(second).at("/metadata/mode").asString())
-                                    .isEqualTo("replicated");
-                            assertThat(status(second).at("/metadata/healthy_owners").asInt())
-                                    .isEqualTo(3);
-                        });
+                .untilAsserted(() -> {
+                    assertThat(status(first).at("/role").asString()).isEqualTo("leader");
+                    assertThat(status(second).at("/role").asString()).isEqualTo("standby");
+                    assertThat(status(second).at("/metadata/mode").asString())
+                            .isEqualTo("replicated");
+                    assertThat(status(second).at("/metadata/healthy_owners").asInt()).isEqualTo(3);
+                });
         writeAndRead(second, first);
         processes.get(4).kill();
         await().atMost(60, SECONDS)
-                .untilAsserted(
-                        () ->
-                                assertThat(status(second).at("/role").asString())
-                                        .isNotEqualTo("standby"));
+                .untilAsserted(() ->
+                        assertThat(status(second).at("/role").asString()).isNotEqualTo("standby"));
         second.call("/create_database", Map.of("database_name", "later"));
         Map<String, Object> query =
                 RequestBodies.merge(DOCS, Map.of("vector", List.of(1, 0), "k", 1));
@@ -170,22 +166,17 @@ class ProductionLayoutE2E {
         processes.get(SHARDS.indexOf("127.0.0.11")).kill();
         processes.get(SHARDS.indexOf("127.0.0.21")).kill();
         await().atMost(60, SECONDS)
-                .untilAsserted(
-                        () -> {
-                            ApiResponse found = second.post("/search", query).orFail("/search");
-                            assertThat(found.params().at("/items/ids/0").asString())
-                                    .isEqualTo("doc-1");
-                            assertThat(found.headers().firstValue("X-Lynse-Unconfirmed"))
-                                    .isPresent();
-                        });
+                .untilAsserted(() -> {
+                    ApiResponse found = second.post("/search", query).orFail("/search");
+                    assertThat(found.params().at("/items/ids/0").asString()).isEqualTo("doc-1");
+                    assertThat(found.headers().firstValue("X-Lynse-Unconfirmed")).isPresent();
+                });
     }
 
     private static void writeAndRead(Api writer, Api reader) throws IOException {
         await().atMost(60, SECONDS)
-                .untilAsserted(
-                        () ->
-                                assertThat(replicaStates(writer))
-                                        .containsExactly("active", "active"));
+                .untilAsserted(() ->
+                        assertThat(replicaStates(writer)).containsExactly("active", "active"));
         writer.call("/create_database", Map.of("database_name", "demo"));
         writer.call("/required_collection", RequestBodies.merge(DOCS, Map.of("dim", 2)));
         writer.call(

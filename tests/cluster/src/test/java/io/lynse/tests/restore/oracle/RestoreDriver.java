@@ -253,11 +253,10 @@ public final class RestoreDriver implements AutoCloseable {
             try {
                 for (CollectionWorkload workload : workloads)
                     clients.add(
-                            executor.submit(
-                                    () -> {
-                                        workload.run();
-                                        return workload;
-                                    }));
+                            executor.submit(() -> {
+                                workload.run();
+                                return workload;
+                            }));
                 for (int step = random.nextInt(4, 9); step > 0; step--) {
                     String name = database + "-" + step;
                     switch (random.nextInt(8)) {
@@ -273,12 +272,11 @@ public final class RestoreDriver implements AutoCloseable {
                     store.heal();
                     await("a backup under load")
                             .atMost(TIMEOUT)
-                            .until(
-                                    () -> {
-                                        String name = database + "-last-" + attempts.size();
-                                        attempts.add(executor.submit(() -> backUp(name)));
-                                        return attempts.getLast().get().isPresent();
-                                    });
+                            .until(() -> {
+                                String name = database + "-last-" + attempts.size();
+                                attempts.add(executor.submit(() -> backUp(name)));
+                                return attempts.getLast().get().isPresent();
+                            });
                 }
                 lastStep.run();
                 assertThat(node.isAlive()).as("the node runs until it is killed").isTrue();
@@ -449,10 +447,9 @@ public final class RestoreDriver implements AutoCloseable {
                 .path("reshardings")
                 .valueStream()
                 .filter(each -> each.path("collection_name").asString().equals(name.collection()))
-                .anyMatch(
-                        each ->
-                                !each.path("switched").asBoolean()
-                                        && each.path("last_error").asString("").isEmpty());
+                .anyMatch(each ->
+                        !each.path("switched").asBoolean()
+                                && each.path("last_error").asString("").isEmpty());
     }
 
     private void count(Event event) {

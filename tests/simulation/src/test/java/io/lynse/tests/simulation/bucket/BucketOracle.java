@@ -203,14 +203,13 @@ final class BucketOracle implements SimBucket.BucketListener {
             throw new Violation(RESTORABLE, key + " was deleted within the grace period");
         }
         if (excusedKeys.contains(key)) return;
-        references.forEach(
-                (owner, keys) -> {
-                    if (keys.contains(key)) {
-                        throw new Violation(
-                                retainedUntil.containsKey(owner) ? RESTORABLE : BACKUPS_RESTORABLE,
-                                owner + " needs the deleted object " + key);
-                    }
-                });
+        references.forEach((owner, keys) -> {
+            if (keys.contains(key)) {
+                throw new Violation(
+                        retainedUntil.containsKey(owner) ? RESTORABLE : BACKUPS_RESTORABLE,
+                        owner + " needs the deleted object " + key);
+            }
+        });
         if (key.contains("/blocks/")) simulation.groups.forEach(this::checkStoredBlocks);
     }
 
@@ -298,11 +297,10 @@ final class BucketOracle implements SimBucket.BucketListener {
         restorePoints.values().forEach(manifest -> needed.add(manifest.key()));
         restorePoints
                 .values()
-                .forEach(
-                        last ->
-                                needed.add(
-                                        EpochHandover.claimKey(
-                                                last.cluster(), last.group(), last.epoch())));
+                .forEach(last ->
+                        needed.add(
+                                EpochHandover.claimKey(
+                                        last.cluster(), last.group(), last.epoch())));
         references.values().forEach(needed::addAll);
         for (ObjectInfo info : simulation.store.list("")) {
             if (BucketLayout.parse(info.key()).orElse(null) instanceof GroupKey key

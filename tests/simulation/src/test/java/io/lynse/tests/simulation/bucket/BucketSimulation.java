@@ -288,15 +288,13 @@ public final class BucketSimulation {
      */
     private void sweep(String cluster) {
         ObjectStore slowStore =
-                bucket.view(
-                        () -> {
-                            if (!hasFaults()) return;
-                            world.runUntil(world.now() + pause() + 20 * World.MILLI);
-                            if (random.chance(bucket.failureRate / 10)) {
-                                throw new ObjectStoreException(
-                                        StoreFailure.UNAVAILABLE, "timeout", null);
-                            }
-                        });
+                bucket.view(() -> {
+                    if (!hasFaults()) return;
+                    world.runUntil(world.now() + pause() + 20 * World.MILLI);
+                    if (random.chance(bucket.failureRate / 10)) {
+                        throw new ObjectStoreException(StoreFailure.UNAVAILABLE, "timeout", null);
+                    }
+                });
         try {
             delete(
                     bug.garbage(slowStore, cluster, bucket.now(), Duration.ofNanos(GRACE))

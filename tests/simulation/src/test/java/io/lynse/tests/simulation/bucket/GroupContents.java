@@ -74,11 +74,10 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
     /** Records the keys of a block, unless the block has expired or already has keys. */
     GroupContents offload(long entry, long firstSequence, List<ManifestSegment> segments) {
         var next = new ArrayList<>(blocks);
-        next.replaceAll(
-                block ->
-                        block.firstSequence() == firstSequence && block.isLocal()
-                                ? new SimBlock(firstSequence, block.events(), segments)
-                                : block);
+        next.replaceAll(block ->
+                block.firstSequence() == firstSequence && block.isLocal()
+                        ? new SimBlock(firstSequence, block.events(), segments)
+                        : block);
         return new GroupContents(entry, lsn + 1, lastSequence, next);
     }
 
@@ -105,11 +104,8 @@ record GroupContents(long id, long lsn, long lastSequence, List<SimBlock> blocks
 
     List<CheckpointFileInfo> checkpointFiles() {
         var files = new ArrayList<CheckpointFileInfo>();
-        files().forEach(
-                        (path, bytes) ->
-                                files.add(
-                                        new CheckpointFileInfo(
-                                                path, bytes.length, bytes.length, crc32(bytes))));
+        files().forEach((path, bytes) ->
+                files.add(new CheckpointFileInfo(path, bytes.length, bytes.length, crc32(bytes))));
         return files;
     }
 

@@ -71,11 +71,9 @@ final class BucketBugs {
         @Override
         public List<ObjectInfo> deletedByPrimary(StoredManifest own, ObjectStore store) {
             return store.list(BucketLayout.groupPrefix(own.cluster(), own.group())).stream()
-                    .filter(
-                            info ->
-                                    BucketLayout.parse(info.key()).orElseThrow()
-                                                    instanceof FileKey file
-                                            && file.epoch().compareTo(own.epoch()) > 0)
+                    .filter(info ->
+                            BucketLayout.parse(info.key()).orElseThrow() instanceof FileKey file
+                                    && file.epoch().compareTo(own.epoch()) > 0)
                     .toList();
         }
     }
@@ -115,16 +113,12 @@ final class BucketBugs {
             List<ClusterOrigin> restores =
                     all.stream().map(StoredCluster::origin).filter(Objects::nonNull).toList();
             return all.stream()
-                    .filter(
-                            each ->
-                                    restores.stream()
-                                            .noneMatch(
-                                                    origin ->
-                                                            origin.source().equals(each.cluster())
-                                                                    && origin.restored()
-                                                                            .isAfter(
-                                                                                    each
-                                                                                            .lastUpload())))
+                    .filter(each ->
+                            restores.stream()
+                                    .noneMatch(origin ->
+                                            origin.source().equals(each.cluster())
+                                                    && origin.restored()
+                                                            .isAfter(each.lastUpload())))
                     .toList();
         }
     }

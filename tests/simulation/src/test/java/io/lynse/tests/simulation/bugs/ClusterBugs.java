@@ -60,15 +60,13 @@ final class ClusterBugs {
                 }
             }
             return actions.stream()
-                    .map(
-                            action ->
-                                    action instanceof GroupMonitorCore.Action.ProposePromotion
-                                                    || action
-                                                            instanceof
-                                                            GroupMonitorCore.Action
-                                                                    .RequestPeerProbes
-                                            ? promoteAnyMember(group, action)
-                                            : action)
+                    .map(action ->
+                            action instanceof GroupMonitorCore.Action.ProposePromotion
+                                            || action
+                                                    instanceof
+                                                    GroupMonitorCore.Action.RequestPeerProbes
+                                    ? promoteAnyMember(group, action)
+                                    : action)
                     .toList();
         }
 
@@ -131,11 +129,8 @@ final class ClusterBugs {
                 List<GroupMonitorCore.Action> actions) {
             return group.replicas().isEmpty()
                     ? actions.stream()
-                            .filter(
-                                    action ->
-                                            !(action
-                                                    instanceof
-                                                    GroupMonitorCore.Action.ProposePromotion))
+                            .filter(action ->
+                                    !(action instanceof GroupMonitorCore.Action.ProposePromotion))
                             .toList()
                     : actions;
         }
@@ -154,10 +149,9 @@ final class ClusterBugs {
             }
             boolean active =
                     image.group(id).replicas().stream()
-                            .anyMatch(
-                                    replica ->
-                                            replica.member().uri().equals(uri)
-                                                    && replica.state() == ReplicaState.ACTIVE);
+                            .anyMatch(replica ->
+                                    replica.member().uri().equals(uri)
+                                            && replica.state() == ReplicaState.ACTIVE);
             if (!active || records.isEmpty()) return decision;
             return new Decision.Accepted(
                     List.of(

@@ -46,19 +46,18 @@ final class FailoverBugs {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(
-                            effect ->
-                                    effect
-                                                    instanceof
-                                                    Effect.Reply(
-                                                            long request,
-                                                            RequestResult.Unknown(String reason))
-                                            ? new Effect.Reply(
-                                                    request,
-                                                    new RequestResult.Rejected(
-                                                            new LynseError.Unavailable(
-                                                                    reason, Duration.ofSeconds(1))))
-                                            : effect)
+                    .map(effect ->
+                            effect
+                                            instanceof
+                                            Effect.Reply(
+                                                    long request,
+                                                    RequestResult.Unknown(String reason))
+                                    ? new Effect.Reply(
+                                            request,
+                                            new RequestResult.Rejected(
+                                                    new LynseError.Unavailable(
+                                                            reason, Duration.ofSeconds(1))))
+                                    : effect)
                     .toList();
         }
     }

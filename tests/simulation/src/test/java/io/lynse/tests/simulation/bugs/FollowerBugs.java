@@ -87,22 +87,20 @@ final class FollowerBugs {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(
-                            effect ->
-                                    effect
-                                                            instanceof
-                                                            Effect.Send(
-                                                                    MemberImage to,
-                                                                    ReplicationMessage message)
-                                                    && node.leading() == null
-                                            ? new Effect.Send(
-                                                    to,
-                                                    withEpoch(
-                                                            senderEpochs.getOrDefault(
-                                                                    node.address + to,
-                                                                    message.epoch()),
-                                                            message))
-                                            : effect)
+                    .map(effect ->
+                            effect
+                                                    instanceof
+                                                    Effect.Send(
+                                                            MemberImage to,
+                                                            ReplicationMessage message)
+                                            && node.leading() == null
+                                    ? new Effect.Send(
+                                            to,
+                                            withEpoch(
+                                                    senderEpochs.getOrDefault(
+                                                            node.address + to, message.epoch()),
+                                                    message))
+                                    : effect)
                     .toList();
         }
 

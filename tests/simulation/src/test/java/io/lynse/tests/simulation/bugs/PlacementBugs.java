@@ -74,14 +74,13 @@ final class PlacementBugs {
         public Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
             return factorChangeIn(decision)
-                    .<Decision>map(
-                            set ->
-                                    new Decision.Accepted(
-                                            List.of(
-                                                    new MetadataRecord.ReplicationFactorSet(
-                                                            set.replicationFactor(),
-                                                            set.minActiveMembers(),
-                                                            false))))
+                    .<Decision>map(set ->
+                            new Decision.Accepted(
+                                    List.of(
+                                            new MetadataRecord.ReplicationFactorSet(
+                                                    set.replicationFactor(),
+                                                    set.minActiveMembers(),
+                                                    false))))
                     .orElse(decision);
         }
     }

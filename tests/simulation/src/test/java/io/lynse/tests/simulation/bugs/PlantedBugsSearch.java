@@ -46,14 +46,13 @@ class PlantedBugsSearch {
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             threads.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (long seed = next.getAndIncrement();
-                                                seed <= SEEDS_MAX && found.isEmpty();
-                                                seed = next.getAndIncrement()) {
-                                            trySeed(bug, seed, found);
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (long seed = next.getAndIncrement();
+                                        seed <= SEEDS_MAX && found.isEmpty();
+                                        seed = next.getAndIncrement()) {
+                                    trySeed(bug, seed, found);
+                                }
+                            }));
         }
         for (Thread thread : threads) thread.join();
         System.out.println(

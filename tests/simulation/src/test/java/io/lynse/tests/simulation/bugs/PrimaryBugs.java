@@ -199,37 +199,33 @@ final class PrimaryBugs {
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             long shifted = shift.getOrDefault(node.address, 0L);
             return effects.stream()
-                    .map(
-                            effect ->
-                                    switch (effect) {
-                                        case Effect.Propose(
-                                                        Command.MarkActive(
-                                                                var group,
-                                                                var member,
-                                                                var epoch,
-                                                                long version)) ->
-                                                new Effect.Propose(
-                                                        new Command.MarkActive(
-                                                                group,
-                                                                member,
-                                                                epoch,
-                                                                version - shifted));
-                                        case Effect.Propose(
-                                                        Command.MarkStale(
-                                                                var group,
-                                                                var member,
-                                                                var epoch,
-                                                                long version,
-                                                                var committed)) ->
-                                                new Effect.Propose(
-                                                        new Command.MarkStale(
-                                                                group,
-                                                                member,
-                                                                epoch,
-                                                                version - shifted,
-                                                                committed));
-                                        default -> effect;
-                                    })
+                    .map(effect ->
+                            switch (effect) {
+                                case Effect.Propose(
+                                                Command.MarkActive(
+                                                        var group,
+                                                        var member,
+                                                        var epoch,
+                                                        long version)) ->
+                                        new Effect.Propose(
+                                                new Command.MarkActive(
+                                                        group, member, epoch, version - shifted));
+                                case Effect.Propose(
+                                                Command.MarkStale(
+                                                        var group,
+                                                        var member,
+                                                        var epoch,
+                                                        long version,
+                                                        var committed)) ->
+                                        new Effect.Propose(
+                                                new Command.MarkStale(
+                                                        group,
+                                                        member,
+                                                        epoch,
+                                                        version - shifted,
+                                                        committed));
+                                default -> effect;
+                            })
                     .toList();
         }
     }
@@ -252,10 +248,9 @@ final class PrimaryBugs {
             for (GroupView.Replica replica : view.replicas()) {
                 boolean wasActive =
                         assignment.view().replicas().stream()
-                                .anyMatch(
-                                        before ->
-                                                before.member().equals(replica.member())
-                                                        && before.state() == ReplicaState.ACTIVE);
+                                .anyMatch(before ->
+                                        before.member().equals(replica.member())
+                                                && before.state() == ReplicaState.ACTIVE);
                 replicas.add(
                         new GroupView.Replica(
                                 replica.member(),
@@ -410,33 +405,31 @@ final class PrimaryBugs {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(
-                            effect ->
-                                    effect
-                                                    instanceof
-                                                    Effect.Send(
-                                                            MemberImage to,
-                                                            Accept(
-                                                                    var fence,
-                                                                    long stream,
-                                                                    _,
-                                                                    Lsn inherited))
-                                            ? new Effect.Send(
-                                                    to,
-                                                    new Accept(
-                                                            fence,
-                                                            stream,
-                                                            new Lsn(
-                                                                    Math.min(
-                                                                            node.disk.last(),
-                                                                            reported.getOrDefault(
-                                                                                            node.address
-                                                                                                    + to,
-                                                                                            Lsn
-                                                                                                    .NONE)
-                                                                                    .value())),
-                                                            inherited))
-                                            : effect)
+                    .map(effect ->
+                            effect
+                                            instanceof
+                                            Effect.Send(
+                                                    MemberImage to,
+                                                    Accept(
+                                                            var fence,
+                                                            long stream,
+                                                            _,
+                                                            Lsn inherited))
+                                    ? new Effect.Send(
+                                            to,
+                                            new Accept(
+                                                    fence,
+                                                    stream,
+                                                    new Lsn(
+                                                            Math.min(
+                                                                    node.disk.last(),
+                                                                    reported.getOrDefault(
+                                                                                    node.address
+                                                                                            + to,
+                                                                                    Lsn.NONE)
+                                                                            .value())),
+                                                    inherited))
+                                    : effect)
                     .toList();
         }
     }
@@ -459,31 +452,28 @@ final class PrimaryBugs {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(
-                            effect ->
-                                    effect
-                                                    instanceof
-                                                    Effect.Send(
-                                                            MemberImage to,
-                                                            Accept(
-                                                                    var fence,
-                                                                    long stream,
-                                                                    Lsn keep,
-                                                                    Lsn inherited))
-                                            ? new Effect.Send(
-                                                    to,
-                                                    new Accept(
-                                                            fence,
-                                                            stream,
-                                                            keep(
-                                                                    node,
-                                                                    Objects.requireNonNull(
-                                                                            reports.get(
-                                                                                    node.address
-                                                                                            + to)),
-                                                                    keep),
-                                                            inherited))
-                                            : effect)
+                    .map(effect ->
+                            effect
+                                            instanceof
+                                            Effect.Send(
+                                                    MemberImage to,
+                                                    Accept(
+                                                            var fence,
+                                                            long stream,
+                                                            Lsn keep,
+                                                            Lsn inherited))
+                                    ? new Effect.Send(
+                                            to,
+                                            new Accept(
+                                                    fence,
+                                                    stream,
+                                                    keep(
+                                                            node,
+                                                            Objects.requireNonNull(
+                                                                    reports.get(node.address + to)),
+                                                            keep),
+                                                    inherited))
+                                    : effect)
                     .toList();
         }
 

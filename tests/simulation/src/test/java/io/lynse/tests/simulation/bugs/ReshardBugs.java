@@ -197,13 +197,12 @@ final class ReshardBugs {
             return image.collectionByOrigin(advance.origin())
                     .map(CollectionImage::resharding)
                     .filter(running -> running.phase() == Resharding.Phase.SEALING)
-                    .map(
-                            running ->
-                                    new Resharding(
-                                            advance.next(),
-                                            image.metaEpoch() + 1,
-                                            running.source(),
-                                            running.target()))
+                    .map(running ->
+                            new Resharding(
+                                    advance.next(),
+                                    image.metaEpoch() + 1,
+                                    running.source(),
+                                    running.target()))
                     .map(next -> new MetadataRecord.ReshardingChanged(advance.origin(), next))
                     .<Decision>map(record -> new Decision.Accepted(List.of(record)))
                     .orElse(decision);
@@ -270,12 +269,9 @@ final class ReshardBugs {
     private static Step withoutChanges(Step.ReadChanges read) {
         var changes = new LinkedHashMap<GenerationPart, ChangedKeys>();
         read.cursors()
-                .forEach(
-                        (part, cursor) ->
-                                changes.put(
-                                        part,
-                                        new ChangedKeys(
-                                                cursor, false, List.of(), List.of(), false)));
+                .forEach((part, cursor) ->
+                        changes.put(
+                                part, new ChangedKeys(cursor, false, List.of(), List.of(), false)));
         return read.then().apply(changes);
     }
 
@@ -284,14 +280,9 @@ final class ReshardBugs {
                 read.cursors(),
                 changes -> {
                     var seen = new LinkedHashMap<>(changes);
-                    seen.replaceAll(
-                            (_, each) ->
-                                    new ChangedKeys(
-                                            each.next(),
-                                            false,
-                                            each.rows(),
-                                            each.blobs(),
-                                            each.more()));
+                    seen.replaceAll((_, each) ->
+                            new ChangedKeys(
+                                    each.next(), false, each.rows(), each.blobs(), each.more()));
                     return read.then().apply(seen);
                 });
     }

@@ -72,10 +72,9 @@ final class CatalogCoordinator {
         random = world.randomSource("coordinator " + address);
         this.address = address;
         image = cluster.metadata.image();
-        cluster.metadata.watch(
-                seen -> {
-                    if (!cluster.network.isCut("metadata", address)) updateImage(seen);
-                });
+        cluster.metadata.watch(seen -> {
+            if (!cluster.network.isCut("metadata", address)) updateImage(seen);
+        });
         start();
     }
 
@@ -305,15 +304,14 @@ final class CatalogCoordinator {
                                 reconcile(group, epoch, reconciliation);
                             });
             case Step.ConfirmImage() ->
-                    readConfirmedImage(
-                            confirmed -> {
-                                if (confirmed == null) {
-                                    abandonReconciliation(group);
-                                    return;
-                                }
-                                reconciliation.onImageConfirmed(confirmed);
-                                reconcile(group, epoch, reconciliation);
-                            });
+                    readConfirmedImage(confirmed -> {
+                        if (confirmed == null) {
+                            abandonReconciliation(group);
+                            return;
+                        }
+                        reconciliation.onImageConfirmed(confirmed);
+                        reconcile(group, epoch, reconciliation);
+                    });
             case Step.Repair(List<CatalogRepair> repairs) ->
                     repair(
                             group,
@@ -361,15 +359,14 @@ final class CatalogCoordinator {
             return;
         }
         long startedIncarnation = incarnation;
-        cluster.metadata.read(
-                reply -> {
-                    if (startedIncarnation == incarnation) {
-                        then.accept(
-                                reply instanceof SimMetadata.Reply.Decided(_, ClusterImage read)
-                                        ? read
-                                        : null);
-                    }
-                });
+        cluster.metadata.read(reply -> {
+            if (startedIncarnation == incarnation) {
+                then.accept(
+                        reply instanceof SimMetadata.Reply.Decided(_, ClusterImage read)
+                                ? read
+                                : null);
+            }
+        });
     }
 
     // ---- helpers

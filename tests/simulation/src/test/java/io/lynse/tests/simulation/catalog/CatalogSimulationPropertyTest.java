@@ -81,10 +81,9 @@ class CatalogSimulationPropertyTest {
     @FieldSource("PLANTED")
     void detectsPlantedBug(
             String description, Supplier<CatalogSimulation.Bug> bug, String invariant) {
-        assertThatThrownBy(
-                        () ->
-                                LongStream.rangeClosed(1, DETECTION_SEEDS_MAX)
-                                        .forEach(seed -> CatalogSimulation.run(seed, bug.get())))
+        assertThatThrownBy(() ->
+                        LongStream.rangeClosed(1, DETECTION_SEEDS_MAX)
+                                .forEach(seed -> CatalogSimulation.run(seed, bug.get())))
                 .isInstanceOf(Violation.class)
                 .hasMessageStartingWith(invariant + ": ");
     }

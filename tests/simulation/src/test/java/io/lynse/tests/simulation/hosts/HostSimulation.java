@@ -163,11 +163,8 @@ public final class HostSimulation {
 
     private static boolean occupiesAll(ShardGroupImage group, List<HostImage> hosts) {
         return hosts.stream()
-                .allMatch(
-                        host ->
-                                group.members().stream()
-                                        .map(MemberImage::uri)
-                                        .anyMatch(host::hosts));
+                .allMatch(host ->
+                        group.members().stream().map(MemberImage::uri).anyMatch(host::hosts));
     }
 
     void addHost() {

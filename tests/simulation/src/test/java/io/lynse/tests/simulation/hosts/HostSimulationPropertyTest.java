@@ -56,11 +56,10 @@ class HostSimulationPropertyTest {
     private void runSeeds(String name, LongFunction<HostSimulation> simulate) {
         LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
         (TRACE ? seeds : seeds.parallel()).forEach(seed -> run(seed, simulate));
-        failures.forEach(
-                (seed, cause) -> {
-                    System.out.println("seed " + seed + ": " + cause);
-                    if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
-                });
+        failures.forEach((seed, cause) -> {
+            System.out.println("seed " + seed + ": " + cause);
+            if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
+        });
         totals.forEach((label, total) -> System.out.printf("%-42s total %d%n", label, total));
         System.out.println(
                 name

@@ -49,18 +49,16 @@ final class SimOperator {
     /** Starts or cancels a drain. Does nothing if there is no leader or the policy rejects it. */
     void drain(SimHost host, boolean draining) {
         cluster.leader()
-                .ifPresent(
-                        leader -> {
-                            PlacementView view = leader.view();
-                            HostImage listed = view.topology().hosts().get(host.name);
-                            if (listed != null
-                                    && (!draining
-                                            || HostRemovalPolicy.checkDrain(
-                                                            view, EXTERNAL_VOTERS, listed)
-                                                    .isEmpty())) {
-                                leader.propose(new Command.DrainHost(host.name, draining));
-                            }
-                        });
+                .ifPresent(leader -> {
+                    PlacementView view = leader.view();
+                    HostImage listed = view.topology().hosts().get(host.name);
+                    if (listed != null
+                            && (!draining
+                                    || HostRemovalPolicy.checkDrain(view, EXTERNAL_VOTERS, listed)
+                                            .isEmpty())) {
+                        leader.propose(new Command.DrainHost(host.name, draining));
+                    }
+                });
     }
 
     /** Confirms another factor. Does nothing if there is no leader or the policy rejects it. */

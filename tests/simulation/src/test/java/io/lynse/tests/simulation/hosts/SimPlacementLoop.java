@@ -102,20 +102,16 @@ final class SimPlacementLoop {
     void propose(Command command) {
         coordinator
                 .leaderEpoch()
-                .ifPresent(
-                        lease ->
-                                coordinator.propose(
-                                        new Command.UnderLease(lease, command), () -> {}));
+                .ifPresent(lease ->
+                        coordinator.propose(new Command.UnderLease(lease, command), () -> {}));
     }
 
     private boolean isIntact(ShardGroupImage group, MemberImage member) {
         return coordinator
                 .currentReport(group.id(), member)
                 .filter(report -> report.integrity() == DataIntegrity.INTACT)
-                .filter(
-                        report ->
-                                !(report.log().unverified()
-                                        && group.activeMembers().contains(member)))
+                .filter(report ->
+                        !(report.log().unverified() && group.activeMembers().contains(member)))
                 .isPresent();
     }
 

@@ -93,10 +93,8 @@ final class MembershipOperator {
         boolean hostLeft = second.runningHosts().size() < second.topology().hosts().size();
         return (hostLeft || second.groups.hasLostGroup())
                 && hosts().stream()
-                        .allMatch(
-                                other ->
-                                        other.runsIn(second)
-                                                || !second.equals(other.directory.cluster));
+                        .allMatch(other ->
+                                other.runsIn(second) || !second.equals(other.directory.cluster));
     }
 
     /** Copies the data of a second cluster, and restarts its hosts with new data directories. */

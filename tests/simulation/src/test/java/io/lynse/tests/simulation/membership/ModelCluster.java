@@ -174,14 +174,10 @@ final class ModelCluster {
                 ShardGroupImage group = image.group(groupId);
                 group.activeMembers().stream()
                         .filter(member -> member.uri().equals(uri))
-                        .forEach(
-                                next ->
-                                        propose(
-                                                new Command.SwitchOver(
-                                                        groupId,
-                                                        next,
-                                                        group.epoch(),
-                                                        group.epoch())));
+                        .forEach(next ->
+                                propose(
+                                        new Command.SwitchOver(
+                                                groupId, next, group.epoch(), group.epoch())));
             }
         }
     }

@@ -57,10 +57,8 @@ final class ModelDisk implements DiskSpace {
     /** Returns what the host reports to the placement. */
     HostDisk report() {
         var memberBytes = new HashMap<String, Long>();
-        host.directory.replicas.forEach(
-                (uri, replica) ->
-                        memberBytes.put(
-                                nameOf(uri), replica.bytes + budget.reservedBytes(pathOf(uri))));
+        host.directory.replicas.forEach((uri, replica) ->
+                memberBytes.put(nameOf(uri), replica.bytes + budget.reservedBytes(pathOf(uri))));
         return new HostDisk(
                 totalBytes,
                 freeBytes() - budget.reservedBytes() - watermarks.softFreeBytes(),

@@ -125,10 +125,9 @@ final class ModelGroups {
     /** Returns whether each group has an in-sync member with its data on the selected hosts. */
     boolean hasInSyncCopiesOn(Predicate<ModelHost> selected) {
         return groups().stream()
-                .allMatch(
-                        group ->
-                                group.activeMembers().stream()
-                                        .anyMatch(member -> isIntactOn(member, selected)));
+                .allMatch(group ->
+                        group.activeMembers().stream()
+                                .anyMatch(member -> isIntactOn(member, selected)));
     }
 
     /** Returns whether the data directories of all in-sync members of a group are gone. */
@@ -139,16 +138,14 @@ final class ModelGroups {
 
     /** Checks that an in-sync member of each group has all acknowledged writes. */
     void checkNoWriteLost() {
-        acknowledged.forEach(
-                (id, writes) -> {
-                    ShardGroupImage group = cluster.image().group(id);
-                    for (MemberImage member : group.activeMembers()) {
-                        Replica replica = stored(member);
-                        if (replica != null && replica.writes == writes) return;
-                    }
-                    throw new Violation(
-                            "no acknowledged write is lost", cluster.id + " has lost " + group);
-                });
+        acknowledged.forEach((id, writes) -> {
+            ShardGroupImage group = cluster.image().group(id);
+            for (MemberImage member : group.activeMembers()) {
+                Replica replica = stored(member);
+                if (replica != null && replica.writes == writes) return;
+            }
+            throw new Violation("no acknowledged write is lost", cluster.id + " has lost " + group);
+        });
     }
 
     private void failOver(ShardGroupImage group) {
@@ -156,11 +153,10 @@ final class ModelGroups {
         group.activeMembers().stream()
                 .filter(member -> serving(member) != null)
                 .findFirst()
-                .ifPresent(
-                        next ->
-                                cluster.propose(
-                                        new Command.Promote(
-                                                group.id(), next, group.epoch(), group.epoch())));
+                .ifPresent(next ->
+                        cluster.propose(
+                                new Command.Promote(
+                                        group.id(), next, group.epoch(), group.epoch())));
     }
 
     private void repair(ShardGroupImage group, MemberImage member) {

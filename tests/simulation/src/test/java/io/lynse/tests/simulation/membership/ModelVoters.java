@@ -78,11 +78,10 @@ final class ModelVoters {
         }
         unresponsiveSince.keySet().retainAll(unresponsiveFor.keySet());
         MetadataAccess.nextVoters(group, voters, states, topology, unresponsiveFor)
-                .ifPresent(
-                        next -> {
-                            if (!next.containsAll(voters)) simulation.count(Count.VOTER_REMOVED);
-                            set(next);
-                        });
+                .ifPresent(next -> {
+                    if (!next.containsAll(voters)) simulation.count(Count.VOTER_REMOVED);
+                    set(next);
+                });
     }
 
     /** Changes the voters at once. The new ones must respond. */

@@ -77,10 +77,9 @@ final class EncodedBucket {
         }
         cluster.store
                 .checkpoints()
-                .forEach(
-                        (group, checkpoint) -> {
-                            if (newest.put(group, checkpoint) != checkpoint) add(group, checkpoint);
-                        });
+                .forEach((group, checkpoint) -> {
+                    if (newest.put(group, checkpoint) != checkpoint) add(group, checkpoint);
+                });
     }
 
     Restore restoreNewest() {

@@ -40,10 +40,9 @@ record MemoryObjectStore(NavigableMap<String, byte[]> objects) implements Object
     @Override
     public List<ObjectStore.ObjectInfo> list(String prefix) {
         return objects.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
-                .map(
-                        each ->
-                                new ObjectStore.ObjectInfo(
-                                        each.getKey(), each.getValue().length, Instant.EPOCH))
+                .map(each ->
+                        new ObjectStore.ObjectInfo(
+                                each.getKey(), each.getValue().length, Instant.EPOCH))
                 .toList();
     }
 

@@ -89,25 +89,24 @@ final class ModelClients {
     private void read(ModelCoordinator process, CollectionImage collection, List<Key> keys) {
         long start = cluster.world.now();
         Key.partition(collection, keys)
-                .forEach(
-                        (id, own) -> {
-                            ModelGroup group = cluster.group(id);
-                            cluster.network.call(
-                                    process,
-                                    group::isUp,
-                                    () -> group.read(collection.id(), own),
-                                    reply ->
-                                            reply.ifSuccessOrElse(
-                                                    found ->
-                                                            oracle.requireAsOf(
-                                                                    "a read sees every acknowledged"
-                                                                            + " write",
-                                                                    collection.origin(),
-                                                                    own,
-                                                                    found,
-                                                                    start),
-                                                    () -> {}));
-                        });
+                .forEach((id, own) -> {
+                    ModelGroup group = cluster.group(id);
+                    cluster.network.call(
+                            process,
+                            group::isUp,
+                            () -> group.read(collection.id(), own),
+                            reply ->
+                                    reply.ifSuccessOrElse(
+                                            found ->
+                                                    oracle.requireAsOf(
+                                                            "a read sees every acknowledged"
+                                                                    + " write",
+                                                            collection.origin(),
+                                                            own,
+                                                            found,
+                                                            start),
+                                            () -> {}));
+                });
     }
 
     private List<Key> some(List<Key> keys) {

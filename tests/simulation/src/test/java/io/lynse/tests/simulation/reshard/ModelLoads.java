@@ -68,10 +68,8 @@ final class ModelLoads {
     private void abandon(ClusterImage image, CollectionImage hidden) {
         cluster.count(Count.LOAD_ABANDONED);
         cluster.groups().stream()
-                .flatMap(
-                        group ->
-                                LoadRules.lostSwitch(image, hidden, group.access(hidden.id()))
-                                        .stream())
+                .flatMap(group ->
+                        LoadRules.lostSwitch(image, hidden, group.access(hidden.id())).stream())
                 .findFirst()
                 .ifPresentOrElse(
                         lost -> commit(lost, _ -> {}),

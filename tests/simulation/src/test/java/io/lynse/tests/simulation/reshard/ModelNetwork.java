@@ -42,12 +42,11 @@ final class ModelNetwork {
                     finished[0] = true;
                     caller.run(() -> then.accept(reply));
                 };
-        send(
-                () -> {
-                    if (!isUp.getAsBoolean()) return;
-                    Reply<T> reply = work.get();
-                    send(() -> finish.accept(reply));
-                });
+        send(() -> {
+            if (!isUp.getAsBoolean()) return;
+            Reply<T> reply = work.get();
+            send(() -> finish.accept(reply));
+        });
         world.schedule(TIMEOUT, () -> finish.accept(new Reply.Timeout<>()));
     }
 

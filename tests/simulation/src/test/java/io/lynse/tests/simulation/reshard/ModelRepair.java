@@ -129,21 +129,18 @@ final class ModelRepair implements GenerationCalls {
         List<Key> keys = ids.stream().map(id -> new Key(kind, id)).toList();
         var values = new HashMap<Key, Value>();
         Key.partition(source, keys)
-                .forEach(
-                        (id, own) ->
-                                values.putAll(
-                                        valueOf(cluster.group(id).readForCopy(source.id(), own))));
+                .forEach((id, own) ->
+                        values.putAll(valueOf(cluster.group(id).readForCopy(source.id(), own))));
         Key.partition(target, keys)
-                .forEach(
-                        (id, own) ->
-                                valueOf(
-                                        cluster.group(id)
-                                                .writeCopy(
-                                                        cluster.nextId(),
-                                                        target.id(),
-                                                        version,
-                                                        own,
-                                                        values)));
+                .forEach((id, own) ->
+                        valueOf(
+                                cluster.group(id)
+                                        .writeCopy(
+                                                cluster.nextId(),
+                                                target.id(),
+                                                version,
+                                                own,
+                                                values)));
     }
 
     @Override

@@ -147,10 +147,9 @@ final class ModelRun {
     private boolean hasIncomplete(CollectionImage generation, List<GenerationPart> parts) {
         return parts.stream()
                 .filter(part -> part.id().equals(generation.id()))
-                .anyMatch(
-                        part ->
-                                IncompleteShards.isIncomplete(
-                                        generation, cluster.group(part.group()).access(part.id())));
+                .anyMatch(part ->
+                        IncompleteShards.isIncomplete(
+                                generation, cluster.group(part.group()).access(part.id())));
     }
 
     /** Like {@code ReshardingLoop}, a run ends once its local image shows a cancellation. */

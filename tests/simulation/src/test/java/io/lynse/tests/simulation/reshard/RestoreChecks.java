@@ -82,27 +82,24 @@ final class RestoreChecks {
         Restore restore = bucket.restoreNewest();
         cluster.store
                 .checkpoints()
-                .forEach(
-                        (group, newest) -> {
-                            if (!restore.report().lossAccepted()
-                                    && restore.report().timeOf(group) < newest.time())
-                                throw new Violation(
-                                        RestoreOracle.CONSENT,
-                                        group + " is before its restore point");
-                        });
+                .forEach((group, newest) -> {
+                    if (!restore.report().lossAccepted()
+                            && restore.report().timeOf(group) < newest.time())
+                        throw new Violation(
+                                RestoreOracle.CONSENT, group + " is before its restore point");
+                });
         check("a restore", restore, true);
     }
 
     void backUp(ModelLeader leader) {
         long start = cluster.world.now();
-        leader.backUp(
-                (image, checkpoints) -> {
-                    cluster.count(Count.BACKUP);
-                    Restore restore = bucket.restoreBackup(image, checkpoints);
-                    check("a backup", restore, true);
-                    if (!predatesFirstGeneration(restore))
-                        RestoreOracle.checkBackup(restore.report(), start);
-                });
+        leader.backUp((image, checkpoints) -> {
+            cluster.count(Count.BACKUP);
+            Restore restore = bucket.restoreBackup(image, checkpoints);
+            check("a backup", restore, true);
+            if (!predatesFirstGeneration(restore))
+                RestoreOracle.checkBackup(restore.report(), start);
+        });
     }
 
     /** Recovers the metadata from a recent image, while the groups keep their data. */
@@ -116,16 +113,15 @@ final class RestoreChecks {
         cluster.count(Count.METADATA_RECOVERY);
         String what = "a metadata recovery";
         start(what, image.recovered(), current)
-                .ifPresent(
-                        recovered -> {
-                            recovered.run(_ -> {});
-                            history()
-                                    .require(
-                                            what + " gives one whole collection",
-                                            ModelClients.KEYS,
-                                            recovered.requireSettled(what),
-                                            _ -> cluster.world.now());
-                        });
+                .ifPresent(recovered -> {
+                    recovered.run(_ -> {});
+                    history()
+                            .require(
+                                    what + " gives one whole collection",
+                                    ModelClients.KEYS,
+                                    recovered.requireSettled(what),
+                                    _ -> cluster.world.now());
+                });
     }
 
     /**
@@ -139,13 +135,12 @@ final class RestoreChecks {
         RestoredCluster restored = start(what, restore.image(), restore.checkpoints()).orElse(null);
         if (restored == null) return;
         CollectionHistory<Key, Value> history = history();
-        restored.run(
-                reads ->
-                        history.require(
-                                RestoreOracle.COMPLETE,
-                                reads.readable(),
-                                reads.contents(),
-                                report::timeOf));
+        restored.run(reads ->
+                history.require(
+                        RestoreOracle.COMPLETE,
+                        reads.readable(),
+                        reads.contents(),
+                        report::timeOf));
         RestoredCluster.Reads reads = restored.read();
         RestoreOracle.check(report, ModelCluster.NAME, history, reads.readable(), reads.contents());
         if (report.names(ModelCluster.NAME)) cluster.count(Count.LOSS_NAMED);
@@ -167,16 +162,10 @@ final class RestoreChecks {
         return source.id().equals(collection.origin())
                 && source.table().groups().stream()
                         .map(group -> Objects.requireNonNull(restore.checkpoints().get(group)))
-                        .anyMatch(
-                                checkpoint ->
-                                        !checkpoint.dropped().contains(source.id())
-                                                && checkpoint.parts().stream()
-                                                        .noneMatch(
-                                                                part ->
-                                                                        part.id()
-                                                                                .equals(
-                                                                                        source
-                                                                                                .id())));
+                        .anyMatch(checkpoint ->
+                                !checkpoint.dropped().contains(source.id())
+                                        && checkpoint.parts().stream()
+                                                .noneMatch(part -> part.id().equals(source.id())));
     }
 
     private Optional<RestoredCluster> start(
@@ -212,9 +201,8 @@ final class RestoreChecks {
      */
     private boolean wasDropped(CollectionImage stored) {
         return versions.stream()
-                .anyMatch(
-                        image ->
-                                image.nextCollectionId() > stored.id().value()
-                                        && image.collection(ModelCluster.NAME) == null);
+                .anyMatch(image ->
+                        image.nextCollectionId() > stored.id().value()
+                                && image.collection(ModelCluster.NAME) == null);
     }
 }

@@ -98,14 +98,13 @@ final class RestoredCluster {
         var reads = new Reads(new ArrayList<>(), new HashMap<>());
         partitions
                 .computeIfAbsent(collection.id(), _ -> Key.partition(collection, ModelClients.KEYS))
-                .forEach(
-                        (id, keys) -> {
-                            if (cluster.group(id).read(collection.id(), keys)
-                                    instanceof Reply.Success<Map<Key, Value>>(var found)) {
-                                reads.readable().addAll(keys);
-                                reads.contents().putAll(found);
-                            }
-                        });
+                .forEach((id, keys) -> {
+                    if (cluster.group(id).read(collection.id(), keys)
+                            instanceof Reply.Success<Map<Key, Value>>(var found)) {
+                        reads.readable().addAll(keys);
+                        reads.contents().putAll(found);
+                    }
+                });
         return reads;
     }
 
@@ -131,11 +130,8 @@ final class RestoredCluster {
         return resharding != null
                 && !resharding.isSwitched()
                 && cluster.groups().stream()
-                        .anyMatch(
-                                group ->
-                                        group.checkpoint()
-                                                .dropped()
-                                                .contains(resharding.target().id()));
+                        .anyMatch(group ->
+                                group.checkpoint().dropped().contains(resharding.target().id()));
     }
 
     private void cancel() {

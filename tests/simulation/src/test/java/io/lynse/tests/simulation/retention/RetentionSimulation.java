@@ -132,12 +132,9 @@ public final class RetentionSimulation {
         return new SettingsSurvey(
                 nodes.stream().map(node -> node.name).toList(),
                 nodes.stream()
-                        .filter(
-                                node ->
-                                        node.equals(self)
-                                                || (node.isRunning()
-                                                        && !node.isolated
-                                                        && !self.isolated))
+                        .filter(node ->
+                                node.equals(self)
+                                        || (node.isRunning() && !node.isolated && !self.isolated))
                         .map(RetentionNode::report)
                         .toList(),
                 SettingsSurvey.NodeRegistry.PERMANENT);
@@ -202,11 +199,10 @@ public final class RetentionSimulation {
         SettingsSurvey survey = node.survey();
         if (!metadataFails || random.chance(0.5)) {
             bug.change(recorded, survey)
-                    .ifPresent(
-                            next -> {
-                                oracle.checkAgreement(next);
-                                record(next);
-                            });
+                    .ifPresent(next -> {
+                        oracle.checkAgreement(next);
+                        record(next);
+                    });
         }
         RetentionClock clock = node.clock();
         if (clock == null) return;
@@ -217,9 +213,8 @@ public final class RetentionSimulation {
                 && own.retention().compareTo(recorded.retention()) < 0)
             count(Count.LEADER_WITH_SHORTER_RETENTION);
         bug.retentionForExpiry(recorded, survey, own)
-                .ifPresent(
-                        retention ->
-                                oracle.expire(bug.cutoffMillis(clock, survey, retention, own)));
+                .ifPresent(retention ->
+                        oracle.expire(bug.cutoffMillis(clock, survey, retention, own)));
     }
 
     /** A write needs a replica, so a node that reaches no other node acknowledges none. */

@@ -351,11 +351,10 @@ public final class DerivedIndexes extends FilterDirectory {
                     core.getKey(),
                     _ -> {
                         var job = new Job<>(factory.apply((SegmentReader) segment));
-                        core.addClosedListener(
-                                key -> {
-                                    byCore.remove(key);
-                                    job.indexes.close();
-                                });
+                        core.addClosedListener(key -> {
+                            byCore.remove(key);
+                            job.indexes.close();
+                        });
                         return job;
                     });
         }
@@ -503,10 +502,9 @@ public final class DerivedIndexes extends FilterDirectory {
         private void verify(LongPredicate pace) {
             for (Job<S> job : published) {
                 try {
-                    job.indexes.verify(
-                            bytes ->
-                                    BuildCheckpoint.cancelIf(
-                                            !pace.test(bytes) || isStopped || job.reader == null));
+                    job.indexes.verify(bytes ->
+                            BuildCheckpoint.cancelIf(
+                                    !pace.test(bytes) || isStopped || job.reader == null));
                 } catch (IOException | CancellationException | AlreadyClosedException skipped) {
                     log.atDebug().setCause(skipped).log("skipped the verification of an index");
                 }

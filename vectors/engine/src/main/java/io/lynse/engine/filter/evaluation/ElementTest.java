@@ -43,12 +43,10 @@ public interface ElementTest {
         public Stream<Object> storedForms() {
             if (!ofUuids) return options.stream();
             return options.stream()
-                    .flatMap(
-                            option ->
-                                    option instanceof String text
-                                                    && UuidSpellings.canonical(text) != null
-                                            ? UuidSpellings.of(text).stream()
-                                            : Stream.of(option));
+                    .flatMap(option ->
+                            option instanceof String text && UuidSpellings.canonical(text) != null
+                                    ? UuidSpellings.of(text).stream()
+                                    : Stream.of(option));
         }
 
         @Override

@@ -260,19 +260,18 @@ public final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
                 Arrays.stream(Function.values())
                         .filter(each -> each.isCallable && each.name().equals(name))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        invalidFilter(
-                                                call.getStart(),
-                                                "unknown function "
-                                                        + call.NAME()
-                                                        + "; supported functions are "
-                                                        + Arrays.stream(Function.values())
-                                                                .filter(each -> each.isCallable)
-                                                                .map(Enum::name)
-                                                                .collect(Collectors.joining(", "))
-                                                        + " and the typed operators, such as"
-                                                        + " ANY_IN"));
+                        .orElseThrow(() ->
+                                invalidFilter(
+                                        call.getStart(),
+                                        "unknown function "
+                                                + call.NAME()
+                                                + "; supported functions are "
+                                                + Arrays.stream(Function.values())
+                                                        .filter(each -> each.isCallable)
+                                                        .map(Enum::name)
+                                                        .collect(Collectors.joining(", "))
+                                                + " and the typed operators, such as"
+                                                + " ANY_IN"));
         int argumentCount = call.operand().size();
         if (argumentCount < 1 || argumentCount > function.argumentsMax) {
             throw invalidFilter(

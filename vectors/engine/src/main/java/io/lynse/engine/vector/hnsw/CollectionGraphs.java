@@ -151,12 +151,10 @@ public final class CollectionGraphs {
             return wanted.equals(stored)
                     && missing().isEmpty()
                     && ready.stream()
-                            .allMatch(
-                                    graph ->
-                                            wanted.contains(graph.definition())
-                                                    && graph.isOnDisk()
-                                                            == request.isOnDisk(
-                                                                    graph.definition()));
+                            .allMatch(graph ->
+                                    wanted.contains(graph.definition())
+                                            && graph.isOnDisk()
+                                                    == request.isOnDisk(graph.definition()));
         }
 
         @Override
@@ -211,11 +209,10 @@ public final class CollectionGraphs {
         /** If codes are disabled, Lucene searches the main graphs that would have them. */
         private List<GraphDefinition> wanted() {
             return request.wantedFor(segment.segment()).stream()
-                    .filter(
-                            graph ->
-                                    graph.needsBuild()
-                                            || builds.memory().usesCodes(graph.metric())
-                                            || !GraphCodes.supports(graph.metric()))
+                    .filter(graph ->
+                            graph.needsBuild()
+                                    || builds.memory().usesCodes(graph.metric())
+                                    || !GraphCodes.supports(graph.metric()))
                     .toList();
         }
 
@@ -242,10 +239,9 @@ public final class CollectionGraphs {
         private boolean awaitsSuccessor(GraphDefinition old) {
             return wanted().stream()
                     .filter(next -> next.needsBuild() && next.metric() == old.metric())
-                    .anyMatch(
-                            next ->
-                                    Objects.equals(next.field(), old.field())
-                                            && SegmentGraph.find(ready, next) == null);
+                    .anyMatch(next ->
+                            Objects.equals(next.field(), old.field())
+                                    && SegmentGraph.find(ready, next) == null);
         }
 
         private void deleteUnwantedFiles() {

@@ -121,21 +121,20 @@ public final class GraphBuilder {
 
     /** Copies the links between surviving nodes, and marks the nodes that have lost links. */
     private void copy(Source source, int[] newNodes) throws IOException {
-        source.lists.accept(
-                (level, oldNode, neighbors, count) -> {
-                    int node = newNodes[oldNode];
-                    int kept = 0;
-                    for (int i = 0; i < count; i++) {
-                        int neighbor = newNodes[neighbors[i]];
-                        if (neighbor == Links.NONE) continue;
-                        neighbors[kept++] = neighbor;
-                        if (node == Links.NONE) weakened[neighbor] = true;
-                    }
-                    if (node == Links.NONE) return;
-                    links.add(node, level);
-                    links.set(level, node, neighbors, kept);
-                    if ((count - kept) * LOST_DIVISOR > count) toRelink.set(node);
-                });
+        source.lists.accept((level, oldNode, neighbors, count) -> {
+            int node = newNodes[oldNode];
+            int kept = 0;
+            for (int i = 0; i < count; i++) {
+                int neighbor = newNodes[neighbors[i]];
+                if (neighbor == Links.NONE) continue;
+                neighbors[kept++] = neighbor;
+                if (node == Links.NONE) weakened[neighbor] = true;
+            }
+            if (node == Links.NONE) return;
+            links.add(node, level);
+            links.set(level, node, neighbors, kept);
+            if ((count - kept) * LOST_DIVISOR > count) toRelink.set(node);
+        });
     }
 
     /**

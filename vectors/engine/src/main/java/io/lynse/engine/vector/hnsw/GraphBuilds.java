@@ -189,14 +189,13 @@ public final class GraphBuilds {
     void warmUpLoaded(SegmentGraph graph, IORunnable checkAborted) {
         if (graph.layout().rows() < WARM_UP_ROWS_MIN || !beginWarmUp(graph)) return;
         runningLoads.incrementAndGet();
-        warmUps.execute(
-                () -> {
-                    try {
-                        warmUp(graph, true, checkAborted);
-                    } finally {
-                        runningLoads.decrementAndGet();
-                    }
-                });
+        warmUps.execute(() -> {
+            try {
+                warmUp(graph, true, checkAborted);
+            } finally {
+                runningLoads.decrementAndGet();
+            }
+        });
     }
 
     private boolean beginWarmUp(SegmentGraph graph) {

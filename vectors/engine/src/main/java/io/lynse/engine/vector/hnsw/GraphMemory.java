@@ -177,11 +177,10 @@ public final class GraphMemory {
     /** Runs {@link #update} in the background. */
     void requestUpdate() {
         if (isUpdateQueued.getAndSet(true)) return;
-        updates.execute(
-                () -> {
-                    isUpdateQueued.set(false);
-                    update();
-                });
+        updates.execute(() -> {
+            isUpdateQueued.set(false);
+            update();
+        });
     }
 
     /** Adds and removes copies until they match {@link Residency}. */

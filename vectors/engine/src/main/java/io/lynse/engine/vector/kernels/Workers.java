@@ -47,12 +47,10 @@ public final class Workers {
         helpers.forEach(Worker::cancelUnlessStarted);
         if (helpers.stream().allMatch(helper -> helper.completion.isDone())) return;
         // A helper may be paused, and then needs this thread's core.
-        ComputePool.whileBlocked(
-                () -> {
-                    for (Worker helper : helpers)
-                        helper.completion.exceptionally(failure -> null).join();
-                    return true;
-                });
+        ComputePool.whileBlocked(() -> {
+            for (Worker helper : helpers) helper.completion.exceptionally(failure -> null).join();
+            return true;
+        });
     }
 
     private static final class Worker implements Runnable {

@@ -167,11 +167,10 @@ public final class VectorQuantizer implements AutoCloseable {
     public void startWarmUp() {
         if (!enabled) return;
         warmingUp = true;
-        warmUps.execute(
-                () -> {
-                    warmUp(() -> false);
-                    warmingUp = false;
-                });
+        warmUps.execute(() -> {
+            warmUp(() -> false);
+            warmingUp = false;
+        });
     }
 
     public boolean isWarmingUp() {

@@ -50,10 +50,9 @@ class IndexContainerIT {
         IndexSection kept = append(2);
         var isDone = new AtomicBoolean();
         var reads =
-                CompletableFuture.runAsync(
-                        () -> {
-                            while (!isDone.get()) assertContent(kept, 2);
-                        });
+                CompletableFuture.runAsync(() -> {
+                    while (!isDone.get()) assertContent(kept, 2);
+                });
         try {
             container.remove(first);
             for (int i = 0; i < 100; i++) {
@@ -80,13 +79,12 @@ class IndexContainerIT {
         append(2);
 
         container.remove(removed);
-        assertThatThrownBy(
-                        () ->
-                                container.compactIfDue(
-                                        _ -> true,
-                                        () -> {
-                                            throw new CancellationException();
-                                        }))
+        assertThatThrownBy(() ->
+                        container.compactIfDue(
+                                _ -> true,
+                                () -> {
+                                    throw new CancellationException();
+                                }))
                 .isInstanceOf(CancellationException.class);
         container.compactIfDue(_ -> false, () -> {});
 
@@ -100,14 +98,13 @@ class IndexContainerIT {
     void aFailedAppendFreesItsSpaceAndKeepsTheOtherSections() throws IOException {
         IndexSection kept = append(1);
 
-        assertThatThrownBy(
-                        () ->
-                                container.append(
-                                        List.of("failed"),
-                                        out -> {
-                                            out.writeBytes(new byte[1 << 20], 1 << 20);
-                                            throw new IOException("disk full");
-                                        }))
+        assertThatThrownBy(() ->
+                        container.append(
+                                List.of("failed"),
+                                out -> {
+                                    out.writeBytes(new byte[1 << 20], 1 << 20);
+                                    throw new IOException("disk full");
+                                }))
                 .hasMessage("disk full");
 
         assertThat(path).hasSize(kept.fileBytes());
@@ -132,11 +129,9 @@ class IndexContainerIT {
     void corruptionDuringAnAppendFailsTheAppend() throws IOException {
         IndexSection corrupt = append(1);
 
-        assertThatThrownBy(
-                        () ->
-                                container.append(
-                                        List.of("2"),
-                                        _ -> container.reportCorruption(corrupt, "mismatch")))
+        assertThatThrownBy(() ->
+                        container.append(
+                                List.of("2"), _ -> container.reportCorruption(corrupt, "mismatch")))
                 .isInstanceOf(IOException.class);
 
         assertThat(path).doesNotExist();

@@ -218,14 +218,13 @@ class VectorIndexFilesIT {
 
     private List<RowId> hits() {
         return Arrays.stream(rows, 0, 10)
-                .flatMap(
-                        row ->
-                                test
-                                        .engine()
-                                        .search(id, new Query(row, new Query.Options(2, false, 0)))
-                                        .ids()
-                                        .toList()
-                                        .stream())
+                .flatMap(row ->
+                        test
+                                .engine()
+                                .search(id, new Query(row, new Query.Options(2, false, 0)))
+                                .ids()
+                                .toList()
+                                .stream())
                 .toList();
     }
 

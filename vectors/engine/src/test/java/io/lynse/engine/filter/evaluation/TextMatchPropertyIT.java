@@ -259,10 +259,9 @@ class TextMatchPropertyIT {
             default ->
                     new Query(
                             "(%s) AND any_substring('t', 'e')".formatted(a.where),
-                            a.model.and(
-                                    row ->
-                                            strings(row, "t").stream()
-                                                    .anyMatch(text -> text.contains("e"))));
+                            a.model.and(row ->
+                                    strings(row, "t").stream()
+                                            .anyMatch(text -> text.contains("e"))));
         };
     }
 

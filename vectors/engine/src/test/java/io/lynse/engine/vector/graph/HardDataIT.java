@@ -88,10 +88,9 @@ class HardDataIT {
 
     static Stream<Arguments> allCases() {
         return Arrays.stream(HardData.values())
-                .flatMap(
-                        data ->
-                                Stream.of("HNSW-IP", "HNSW-L2", "HNSW-COS")
-                                        .map(mode -> Arguments.of(data, mode)));
+                .flatMap(data ->
+                        Stream.of("HNSW-IP", "HNSW-L2", "HNSW-COS")
+                                .map(mode -> Arguments.of(data, mode)));
     }
 
     private static void assertRecall(HardData data, String mode, int count, int dimension)

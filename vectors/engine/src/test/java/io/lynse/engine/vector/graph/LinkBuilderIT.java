@@ -62,15 +62,14 @@ class LinkBuilderIT {
     void abortEndsTheBuildWithTheThrownException() {
         var aborted = new IOException("aborted");
         var checks = new AtomicInteger();
-        assertThatThrownBy(
-                        () ->
-                                BuiltGraph.links(
-                                        VECTORS,
-                                        4,
-                                        new LinkBuilder.Settings(16, 1, 3),
-                                        () -> {
-                                            if (checks.incrementAndGet() == 1_000) throw aborted;
-                                        }))
+        assertThatThrownBy(() ->
+                        BuiltGraph.links(
+                                VECTORS,
+                                4,
+                                new LinkBuilder.Settings(16, 1, 3),
+                                () -> {
+                                    if (checks.incrementAndGet() == 1_000) throw aborted;
+                                }))
                 .isSameAs(aborted);
     }
 

@@ -125,10 +125,8 @@ class ConsolidationIT {
             engine.setIndex(id, mode.text(), M, EF_CONSTRUCTION);
         }
         await().until(() -> engine.engine().indexes().progress(id).linked() == ROWS);
-        await().until(
-                        () ->
-                                engine.engine().indexes().progress(id).phase()
-                                        == IndexState.Phase.READY);
+        await().until(() ->
+                engine.engine().indexes().progress(id).phase() == IndexState.Phase.READY);
     }
 
     /** An upsert keeps the named vector of its row. */

@@ -325,10 +325,8 @@ class FieldGraphIT {
     private IndexState built() {
         engine.engine().checkpoint();
         await().atMost(Duration.ofMinutes(2))
-                .until(
-                        () ->
-                                engine.engine().indexes().progress(id).phase()
-                                        == IndexState.Phase.READY);
+                .until(() ->
+                        engine.engine().indexes().progress(id).phase() == IndexState.Phase.READY);
         return engine.engine().indexes().state(id);
     }
 

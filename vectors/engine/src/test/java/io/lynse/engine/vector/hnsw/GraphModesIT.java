@@ -110,25 +110,21 @@ class GraphModesIT {
                 engine.upsert(id, Ids.of(IntStream.of(ids).asLongStream().toArray()), replacements);
                 engine.engine().checkpoint();
                 await().atMost(Duration.ofMinutes(2))
-                        .until(
-                                () ->
-                                        engine.engine().indexes().builds().completed() > builds
-                                                && engine.engine().indexes().state(id).linked()
-                                                        == rows);
+                        .until(() ->
+                                engine.engine().indexes().builds().completed() > builds
+                                        && engine.engine().indexes().state(id).linked() == rows);
             }
             assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
             assertThat(
                             IntStream.range(0, rows)
-                                    .filter(
-                                            row ->
-                                                    !engine.engine()
-                                                            .search(
-                                                                    id,
-                                                                    HnswFixture.nearest(
-                                                                            vectors[row], 1))
-                                                            .ids()
-                                                            .toList()
-                                                            .equals(Ids.of(row).toList())))
+                                    .filter(row ->
+                                            !engine.engine()
+                                                    .search(
+                                                            id,
+                                                            HnswFixture.nearest(vectors[row], 1))
+                                                    .ids()
+                                                    .toList()
+                                                    .equals(Ids.of(row).toList())))
                     .as("rows that their own vector does not find")
                     .isEmpty();
         }

@@ -92,13 +92,8 @@ class HnswIndexTest {
                 .isNotNull();
         assertThatThrownBy(() -> of("HNSW-L2", Map.of("m", GraphSpec.M_MAX + 1)))
                 .hasMessageContaining("m must be");
-        assertThatThrownBy(
-                        () ->
-                                of(
-                                        "HNSW-L2",
-                                        Map.of(
-                                                "ef_construction",
-                                                GraphSpec.EF_CONSTRUCTION_MAX + 1)))
+        assertThatThrownBy(() ->
+                        of("HNSW-L2", Map.of("ef_construction", GraphSpec.EF_CONSTRUCTION_MAX + 1)))
                 .hasMessageContaining("ef_construction must be");
     }
 

@@ -106,11 +106,8 @@ class LuceneGraphWriterIT {
         float[] repeated = vector();
         List<float[]> rows =
                 IntStream.range(0, 2 * ROWS)
-                        .mapToObj(
-                                row ->
-                                        row % 10 == 0
-                                                ? repeated
-                                                : row % 17 == 0 ? new float[8] : vector())
+                        .mapToObj(row ->
+                                row % 10 == 0 ? repeated : row % 17 == 0 ? new float[8] : vector())
                         .toList();
         for (Directory stored :
                 List.of(segment(new LuceneWriterFormat(), rows), merged(segment(LYNSE, rows)))) {

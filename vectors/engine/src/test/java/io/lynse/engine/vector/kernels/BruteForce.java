@@ -20,12 +20,10 @@ final class BruteForce {
                         .filter(options.accept()::accepts)
                         .filter(row -> passesFloor(scores[row], options))
                         .boxed()
-                        .sorted(
-                                (a, b) -> {
-                                    int byScore =
-                                            options.metric().compareScores(scores[a], scores[b]);
-                                    return byScore != 0 ? byScore : options.ties().compare(a, b);
-                                })
+                        .sorted((a, b) -> {
+                            int byScore = options.metric().compareScores(scores[a], scores[b]);
+                            return byScore != 0 ? byScore : options.ties().compare(a, b);
+                        })
                         .limit(options.k())
                         .mapToInt(Integer::intValue)
                         .toArray();

@@ -50,17 +50,15 @@ class FlatScannerPropertyTest {
 
     static Stream<Arguments> cases() {
         return Stream.of(Shape.values())
-                .flatMap(
-                        shape ->
-                                IntStream.range(0, SEEDS)
-                                        .mapToObj(
-                                                i ->
-                                                        Arguments.of(
-                                                                shape,
-                                                                i % 3 < 2
-                                                                        ? ElementType.FLOAT32
-                                                                        : ElementType.FLOAT16,
-                                                                SEED + i)));
+                .flatMap(shape ->
+                        IntStream.range(0, SEEDS)
+                                .mapToObj(i ->
+                                        Arguments.of(
+                                                shape,
+                                                i % 3 < 2
+                                                        ? ElementType.FLOAT32
+                                                        : ElementType.FLOAT16,
+                                                SEED + i)));
     }
 
     @ParameterizedTest(name = "{0} in {1}, seed {2}")

@@ -28,10 +28,9 @@ class ScanKernelTest {
 
     static Stream<Arguments> kernels() {
         return dimensions()
-                .flatMap(
-                        dimension ->
-                                Stream.of(ElementType.values())
-                                        .map(elements -> Arguments.of(dimension, elements)));
+                .flatMap(dimension ->
+                        Stream.of(ElementType.values())
+                                .map(elements -> Arguments.of(dimension, elements)));
     }
 
     @ParameterizedTest(name = "dimension {0} in {1}")

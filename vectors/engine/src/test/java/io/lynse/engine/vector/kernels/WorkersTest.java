@@ -61,18 +61,17 @@ class WorkersTest {
         var begun = new CountDownLatch(2);
         try (var executor = Executors.newFixedThreadPool(1)) {
             Thread caller = Thread.currentThread();
-            assertThatThrownBy(
-                            () ->
-                                    Workers.run(
-                                            executor,
-                                            2,
-                                            () -> {
-                                                begun.countDown();
-                                                await(begun);
-                                                if (Thread.currentThread() != caller) {
-                                                    throw new IllegalStateException("lost");
-                                                }
-                                            }))
+            assertThatThrownBy(() ->
+                            Workers.run(
+                                    executor,
+                                    2,
+                                    () -> {
+                                        begun.countDown();
+                                        await(begun);
+                                        if (Thread.currentThread() != caller) {
+                                            throw new IllegalStateException("lost");
+                                        }
+                                    }))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("lost");
         }

@@ -64,13 +64,12 @@ public final class Quoting {
 
     public static boolean fitsInBackticks(String text) {
         return text.codePoints()
-                .noneMatch(
-                        point ->
-                                (point < ' ' && point != '\t')
-                                        || point == '`'
-                                        || point == 0x7F
-                                        || point == 0xFEFF
-                                        || Utf8.isStrayByte(point));
+                .noneMatch(point ->
+                        (point < ' ' && point != '\t')
+                                || point == '`'
+                                || point == 0x7F
+                                || point == 0xFEFF
+                                || Utf8.isStrayByte(point));
     }
 
     /** Returns true for letters, marks, numbers, punctuation, symbols and the ASCII space. */

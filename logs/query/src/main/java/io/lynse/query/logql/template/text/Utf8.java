@@ -52,13 +52,10 @@ public final class Utf8 {
         if (!hasStrayBytes(text)) return text.getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(length);
         text.codePoints()
-                .forEach(
-                        point -> {
-                            if (point < 0x80 || isStrayByte(point)) bytes.put((byte) point);
-                            else
-                                bytes.put(
-                                        Character.toString(point).getBytes(StandardCharsets.UTF_8));
-                        });
+                .forEach(point -> {
+                    if (point < 0x80 || isStrayByte(point)) bytes.put((byte) point);
+                    else bytes.put(Character.toString(point).getBytes(StandardCharsets.UTF_8));
+                });
         return bytes.array();
     }
 

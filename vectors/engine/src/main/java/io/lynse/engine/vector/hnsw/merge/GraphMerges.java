@@ -144,10 +144,9 @@ public final class GraphMerges {
         config.setMergeScheduler(scheduler);
         config.setMergePolicy(policy);
         // Lucene publishes a merged segment after the warmer, so its first search is already fast.
-        config.setMergedSegmentWarmer(
-                segment -> {
-                    if (RUNNING.get() instanceof TrackedMerge merge) indexer.accept(segment, merge);
-                });
+        config.setMergedSegmentWarmer(segment -> {
+            if (RUNNING.get() instanceof TrackedMerge merge) indexer.accept(segment, merge);
+        });
     }
 
     /** Takes the dimension and the possible consolidation from the published segments. */
@@ -365,10 +364,8 @@ public final class GraphMerges {
             tiered.setMaxMergedSegmentMB(flatSegmentMibMax());
             GraphRequest request = requested;
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
-            proposed.removeIf(
-                    merge ->
-                            merge.finished()
-                                    || merge.segments.stream().noneMatch(merging::contains));
+            proposed.removeIf(merge ->
+                    merge.finished() || merge.segments.stream().noneMatch(merging::contains));
             MergeSpecification rewrite = erasureMerge(infos, context, request);
             if (rewrite != null) return rewrite;
             if (!request.hasLinks()) return tieredMerges(trigger, infos, context);
@@ -438,10 +435,8 @@ public final class GraphMerges {
             if (bound.equals(ErasureBound.NONE)) return null;
             List<SegmentCommitInfo> pending =
                     infos.asList().stream()
-                            .filter(
-                                    info ->
-                                            bound.requiresRewrite(
-                                                    info, context.numDeletedDocs(info)))
+                            .filter(info ->
+                                    bound.requiresRewrite(info, context.numDeletedDocs(info)))
                             .toList();
             if (pending.isEmpty()
                     || pending.stream().anyMatch(context.getMergingSegments()::contains))
@@ -556,11 +551,10 @@ public final class GraphMerges {
                         .where(
                                 CompoundMergeDirectory.ON_WRITE_ERROR,
                                 failed -> abortMerge(merge, failed))
-                        .call(
-                                () -> {
-                                    super.doMerge(source, merge);
-                                    return true;
-                                });
+                        .call(() -> {
+                            super.doMerge(source, merge);
+                            return true;
+                        });
                 done = true; // Also reached if the merge was aborted.
             } finally {
                 if ((!done || merge.isAborted()) && isConsolidation(merge)) consolidation = null;

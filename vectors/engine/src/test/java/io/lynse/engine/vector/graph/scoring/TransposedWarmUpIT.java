@@ -27,10 +27,9 @@ class TransposedWarmUpIT {
     static void main(String[] arguments) {
         var block = new TransposedWarmUp.SampleBlock(768 / 4);
         try {
-            TransposedWarmUp.await(
-                    () -> {
-                        throw new CancellationException();
-                    });
+            TransposedWarmUp.await(() -> {
+                throw new CancellationException();
+            });
         } catch (CancellationException expected) {
             System.out.println("allocates after the cancellation: " + block.scanAllocates());
         }

@@ -85,11 +85,10 @@ class GraphMergesIT {
         await().atMost(Duration.ofMinutes(1)).until(() -> ended.get() > 0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
         assertThat(state().problem())
-                .satisfies(
-                        problem -> {
-                            assertThat(problem.cause()).isEqualTo(Cause.DISK);
-                            assertThat(problem.text()).contains("no space left");
-                        });
+                .satisfies(problem -> {
+                    assertThat(problem.cause()).isEqualTo(Cause.DISK);
+                    assertThat(problem.text()).contains("no space left");
+                });
         assertThat(retries).isNotEmpty();
         assertThat(merges.counts().failed()).isEqualTo(1);
         writer.maybeMerge(); // No merge starts during the backoff.
@@ -104,13 +103,12 @@ class GraphMergesIT {
         await().atMost(Duration.ofMinutes(1)).until(() -> state().phase() == Phase.READY);
         assertThat(state()).isEqualTo(new IndexState(Phase.READY, ROWS + 10, ROWS + 10, null));
         assertThat(merges.counts())
-                .satisfies(
-                        counts -> {
-                            assertThat(counts.completed()).isEqualTo(1);
-                            assertThat(counts.failed()).isEqualTo(1);
-                            assertThat(counts.spent()).isPositive();
-                            assertThat(counts.progress()).isZero();
-                        });
+                .satisfies(counts -> {
+                    assertThat(counts.completed()).isEqualTo(1);
+                    assertThat(counts.failed()).isEqualTo(1);
+                    assertThat(counts.spent()).isPositive();
+                    assertThat(counts.progress()).isZero();
+                });
     }
 
     @Test
@@ -140,12 +138,10 @@ class GraphMergesIT {
         assertThat(ended).hasValue(0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
         assertThat(state().problem())
-                .satisfies(
-                        problem -> {
-                            assertThat(problem.cause()).isEqualTo(Cause.HEAP);
-                            assertThat(problem.text())
-                                    .contains("a graph of 3000 rows needs about", "-Xmx");
-                        });
+                .satisfies(problem -> {
+                    assertThat(problem.cause()).isEqualTo(Cause.HEAP);
+                    assertThat(problem.text()).contains("a graph of 3000 rows needs about", "-Xmx");
+                });
     }
 
     @Test
