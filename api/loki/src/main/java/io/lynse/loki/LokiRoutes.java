@@ -1,7 +1,7 @@
 package io.lynse.loki;
 
-import io.lynse.backend.LogBackend;
 import io.lynse.http.app.HttpApi;
+import io.lynse.http.logs.LabelSetSupport;
 import io.lynse.http.logs.QueryGate;
 import io.lynse.http.routetable.RouteSource;
 import io.lynse.query.api.LogQueries;
@@ -32,9 +32,9 @@ public class LokiRoutes {
     static final String PREFIX = "/loki/api/v1/";
 
     @Bean
-    LokiQueries lokiQueries(LogQueries queries, LogBackend backend, QueryGate gate) {
+    LokiQueries lokiQueries(LogQueries queries, LabelSetSupport labelSets, QueryGate gate) {
         return new LokiQueries(
-                new LogQl(queries, TenantFilter::tenants, backend::allowsLabelSets), gate);
+                new LogQl(queries, TenantFilter::tenants, labelSets::isEnabled), gate);
     }
 
     @Bean

@@ -67,6 +67,12 @@ public class LogRoutes {
     }
 
     @Bean
+    LabelSetSupport labelSetSupport(ObjectProvider<LogBackend> backends) {
+        SingletonSupplier<LogBackend> backend = SingletonSupplier.of(backends::getObject);
+        return () -> backend.obtain().allowsLabelSets();
+    }
+
+    @Bean
     QueryGate queryGate(LogApiSettings settings, RouteContext context, MeterRegistry registry) {
         return new QueryGate(settings.maxConcurrentQueries(), context.requestTimeout(), registry);
     }
