@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -74,7 +75,11 @@ final class StrictKubernetes {
                 manifest.path("apiVersion").asString() + " " + manifest.path("kind").asString();
         Class<?> type = TYPES.get(kind);
         if (type == null) throw new IllegalArgumentException("no type is known for " + kind);
-        STRICT.convertValue(manifest, type);
+        try {
+            STRICT.convertValue(manifest, type);
+        } catch (JacksonException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
     }
 
     private static ObjectMapper mapper() {
