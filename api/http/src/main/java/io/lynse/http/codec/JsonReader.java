@@ -81,6 +81,8 @@ public final class JsonReader {
         this.in = new JsonInput(body, bodyBytes, memory);
         this.memory = memory;
         if (in.peek() == JsonInput.END) throw in.rejection("EOF while parsing a value");
+        // LynseDB reports a binary body with this text.
+        if (in.peek() == 0) throw in.rejection("expected value");
         try {
             this.json = FACTORY.createParser(ObjectReadContext.empty(), (DataInput) in);
         } catch (JacksonException incompleteByteOrderMark) {
