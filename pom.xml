@@ -68,6 +68,11 @@
     -->
     <grpc-java.version>1.86.0</grpc-java.version>
     <java.version>25</java.version>
+    <!--
+      One character turns off Maven's fixed date. bin/lynse compares a jar's modification time with those of the sources
+      and of its AOT cache, so a jar of 1980 would always be rebuilt, and an old cache would appear current.
+    -->
+    <project.build.outputTimestamp>-</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
