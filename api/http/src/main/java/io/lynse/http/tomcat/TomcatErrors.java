@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Names the cause of an error that Tomcat detected. For many errors Tomcat provides only a status
@@ -17,10 +18,13 @@ import java.util.List;
  */
 final class TomcatErrors {
 
-    /** Tomcat identifies this error only by its localized message. */
-    private static final String HEADERS_TOO_LARGE =
-            StringManager.getManager(Http11InputBuffer.class)
-                    .getString("iib.requestheadertoolarge.error");
+    private static final StringManager MESSAGES = StringManager.getManager(Http11InputBuffer.class);
+
+    /** Tomcat identifies these errors only by their localized messages. */
+    private static final Set<String> HEADERS_TOO_LARGE =
+            Set.of(
+                    MESSAGES.getString("iib.requestheadertoolarge.error"),
+                    MESSAGES.getString("iib.requesttargettoolong.error"));
 
     private static final int QUOTED_CHARS_MAX = 300;
 
@@ -40,7 +44,7 @@ final class TomcatErrors {
             int headerBytesMax) {
         String detail =
                 failure != null && failure.getMessage() != null ? failure.getMessage() : message;
-        if (HEADERS_TOO_LARGE.equals(detail)) {
+        if (detail != null && HEADERS_TOO_LARGE.contains(detail)) {
             return new HttpRejection(
                     431,
                     ErrorCodes.HEADERS_TOO_LARGE,

@@ -136,7 +136,7 @@ record Settings(SortedMap<String, String> properties) {
     /** Releases up to 0.6.0 stored unknown enum values, and treated them as the default. */
     static <T extends Message> T decode(Parser<T> parser, String key, String value) {
         try {
-            return UnknownEnums.clear(parser.parseFrom(Base64.getDecoder().decode(value)));
+            return UnknownEnums.clearStored(parser.parseFrom(Base64.getDecoder().decode(value)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
             throw new LynseException(
                     new LynseError.Internal("the collection property " + key + " is malformed"),

@@ -128,8 +128,10 @@ public final class NewerHints {
         if (!(value instanceof EnumValueDescriptor constant))
             return isField(field.getContainingType(), field.getNumber());
         if (isUnsupported(constant)) throw QdrantErrors.unsupported("the tokenizer `code`");
-        return ENUM_VALUES
-                .getOrDefault(constant.getType(), Map.of())
-                .containsKey(constant.getNumber());
+        return isCompression(constant);
+    }
+
+    static boolean isCompression(EnumValueDescriptor value) {
+        return ENUM_VALUES.getOrDefault(value.getType(), Map.of()).containsKey(value.getNumber());
     }
 }

@@ -12,18 +12,33 @@ import java.util.List;
  * number, but the generated builders throw when they copy it.
  */
 public final class UnknownEnums {
-    private UnknownEnums() {}
+    private static final UnknownEnums IN_REQUESTS = new UnknownEnums(false);
+    private static final UnknownEnums IN_SETTINGS = new UnknownEnums(true);
+
+    private final boolean includesNewer;
+
+    private UnknownEnums(boolean includesNewer) {
+        this.includesNewer = includesNewer;
+    }
 
     /** Returns the message with each field that has an unknown number unset, at any depth. */
     @SuppressWarnings("unchecked") // a copy has the type of its original
     public static <T extends Message> T clear(T message) {
-        return (T) copyKnown(message);
+        return (T) IN_REQUESTS.copyKnown(message);
     }
 
-    private static Object copyKnown(Object value) {
+    /**
+     * Like {@link #clear}. Also unsets the values that the release which stored them did not know.
+     */
+    @SuppressWarnings("unchecked") // a copy has the type of its original
+    public static <T extends Message> T clearStored(T message) {
+        return (T) IN_SETTINGS.copyKnown(message);
+    }
+
+    private Object copyKnown(Object value) {
         if (!containsUnknown(value)) return value;
         if (value instanceof List<?> elements)
-            return elements.stream().map(UnknownEnums::copyKnown).toList();
+            return elements.stream().map(this::copyKnown).toList();
         var message = (Message) value;
         Message.Builder copy =
                 message.newBuilderForType().setUnknownFields(message.getUnknownFields());
@@ -34,7 +49,7 @@ public final class UnknownEnums {
         return copy.build();
     }
 
-    private static boolean containsUnknown(Object value) {
+    private boolean containsUnknown(Object value) {
         return switch (value) {
             case Value _ -> false; // JSON can be large, and has no settings
             case Message message -> containsUnknown(message.getAllFields().values());
@@ -48,8 +63,11 @@ public final class UnknownEnums {
         };
     }
 
-    private static boolean isUnknown(Object value) {
+    private boolean isUnknown(Object value) {
         return value instanceof EnumValueDescriptor constant
-                && constant.getType().findValueByNumber(constant.getNumber()) == null;
+                && (constant.getType().findValueByNumber(constant.getNumber()) == null
+                        || (includesNewer
+                                && (NewerHints.isCompression(constant)
+                                        || NewerHints.isUnsupported(constant))));
     }
 }
