@@ -188,9 +188,10 @@ class QueriesPageIT {
 
     @Test
     void aReaderCannotSaveQueriesAndSigningOutErasesTheHistory() {
-        signIn("#/logs?q=%7B%7D", READER).waitForCount("#results .empty", 1);
+        // Another test stores events on this server.
+        signIn("#/logs?q=absent", READER).waitForCount("#results .empty", 1);
         browser.click("#saved").waitForText("#library", "needs a key with the role admin");
-        browser.click("#history").waitForText("#library .entry", "{}");
+        browser.click("#history").waitForText("#library .entry", "absent");
 
         browser.click("#sign-out").waitForCount(KEY_FIELD, 1);
 
