@@ -313,9 +313,13 @@ final class LinearizabilityTrial implements AutoCloseable {
                                                         .distinct()
                                                         .count()
                                                 == 1);
-        assertThat(images.stream().distinct())
-                .as("distinct images at the same log position")
-                .hasSize(1);
+        assertThat(images.stream().map(image -> image.toBuilder().clearEntryId().build()))
+                .as("images at the same log position")
+                .containsOnly(images.getFirst().toBuilder().clearEntryId().build());
+        // An owner whose image comes from a snapshot reports the entry id 0, which means unknown.
+        assertThat(images.stream().map(ReadImageReply::getEntryId).filter(id -> id != 0).distinct())
+                .as("distinct entries at the same log position")
+                .hasSizeLessThan(2);
     }
 
     @Override
