@@ -12,6 +12,9 @@ from typing import Any
 
 os.environ["HF_HUB_DISABLE_TELEMETRY"] = "1"
 os.environ["ORT_DISABLE_TELEMETRY"] = "1"
+# Some package caches set a timeout of decades, which overflows the timer of the download client. A day is enough.
+if "HF_HUB_ETAG_TIMEOUT" in os.environ:
+    os.environ["HF_HUB_ETAG_TIMEOUT"] = str(min(int(os.environ["HF_HUB_ETAG_TIMEOUT"]), 86_400))
 
 import numpy as np
 import onnxruntime
