@@ -49,10 +49,11 @@ public enum FormatLevel {
     TENANTS(17, "0.7.0", "10,000 log streams, and ingest rates of streams"),
     LONG_SLICES(18, "0.7.0", "long time slices for the Loki entries of a host"),
     READ_LEASES(19, "0.8.0", "read leases"),
-    LABEL_SETS(20, "0.8.0", "shared label sets in log entries and query results");
+    LABEL_SETS(20, "0.8.0", "shared label sets in log entries and query results"),
+    GROWING_GROUPS(21, "0.8.0", "shard groups that grow with the cluster, and larger id windows");
 
     /** The level of this build. */
-    public static final FormatLevel CURRENT = LABEL_SETS;
+    public static final FormatLevel CURRENT = GROWING_GROUPS;
 
     private final int number;
     private final String release;
