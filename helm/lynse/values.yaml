@@ -277,8 +277,9 @@ node:
   # Number of pods, counted from ordinal 0, that form the cluster. It must not exceed `replicas`. Do not change it after
   # installation.
   seeds: 3
-  # Number of shard groups. Applies only at the first start.
-  groups: 12
+  # Fixed number of shard groups. If empty, the cluster has one group per node, and gains groups as you add nodes. Applies
+  # only at the first start.
+  groups: ""
   # Members per shard group, including the primary. Applies only at the first start, and in a restore. To change it, run
   # `lynse cluster set-replication-factor`.
   replicationFactor: 3

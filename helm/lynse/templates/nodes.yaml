@@ -82,8 +82,10 @@ spec:
                 fieldRef:
                   fieldPath: {{ printf "metadata.labels['%s']" . | quote }}
             {{- end }}
+            {{- with $node.groups }}
             - name: LYNSE_CLUSTER_GROUPS
-              value: {{ $node.groups | quote }}
+              value: {{ . | quote }}
+            {{- end }}
             - name: LYNSE_CLUSTER_REPLICATION_FACTOR
               value: {{ $node.replicationFactor | quote }}
             {{- with include "lynse.keys" . | trim }}{{ . | nindent 12 }}{{ end }}

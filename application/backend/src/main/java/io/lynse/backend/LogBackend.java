@@ -4,6 +4,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.api.DeletionTarget;
@@ -21,10 +22,13 @@ import java.util.List;
 public interface LogBackend {
 
     /**
-     * Returns the shard groups in a stable order. {@link IngestPart#shard} is an index into this
-     * list. A standalone node has one shard.
+     * Returns the shard groups in a stable order. A later list can have more groups at its end. A
+     * standalone node has one shard.
      */
     List<QueryShard> shards();
+
+    /** Returns the numbers of groups from which an event's {@link IngestPart#shard} is derived. */
+    GroupCounts groupCounts();
 
     /** Returns whether every node that can receive a retry or a continuation supports rotations. */
     boolean allNodesRotate();

@@ -11,9 +11,11 @@ import io.lynse.events.model.IdKind;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.IngestRouting;
 import io.lynse.events.model.LogEvent;
 import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.request.Deadline;
@@ -48,11 +50,14 @@ public abstract class EventCollector {
     private final GroupOffset shortSlices;
     private final GroupOffset longSlices;
     private final LabelRouting labelRouting;
+    private final GroupCounts groupCounts;
     private final boolean allowsLabelSets;
+    private long newestIdNanos = Long.MIN_VALUE;
     private boolean hasLabelRouted;
     private boolean hasUsedLongSlices;
     private final IngestMeters meters;
     private final RequestMemory memory;
+    private final PartMemory partMemory;
     private final LineParser parser;
     private final LogEvent event = new LogEvent();
     private final List<PartBuilder> shards = new ArrayList<>();
@@ -87,15 +92,13 @@ public abstract class EventCollector {
         labelRouting = backend.labelRouting();
         allowsLabelSets = backend.allowsLabelSets();
         parser = new LineParser(arrivalMillis * NANOS_PER_MILLI, zone);
-        int shardCount = backend.shards().size();
-        if (shardCount == 0) {
+        groupCounts = backend.groupCounts();
+        if (groupCounts.current() == 0) {
             throw new LynseException(
                     new LynseError.Unavailable(
                             "the cluster has no shard groups yet", Duration.ofSeconds(1)));
         }
-        var partMemory = new PartMemory(memory);
-        for (int shard = 0; shard < shardCount; shard++)
-            shards.add(new PartBuilder(shard, memory, partMemory));
+        partMemory = new PartMemory(memory);
     }
 
     public RequestMemory memory() {
@@ -215,7 +218,7 @@ public abstract class EventCollector {
 
         int home = partition == BY_HOST_FIELD ? HostPartition.of(event, partitionCount) : partition;
         PartBuilder parts =
-                shards.get(shardOfEvent(home, timeNanos != EpochTimes.NONE, id != null, slices));
+                builderOf(shardOfEvent(home, timeNanos != EpochTimes.NONE, id != null, slices));
         long bytesBefore = parts.totalBytes();
         PendingBatch batch = parts.add(origin.stream(), event, id, accepted + failed + 1);
         long addedBytes = parts.totalBytes() - bytesBefore;
@@ -227,9 +230,25 @@ public abstract class EventCollector {
     }
 
     private int shardOfEvent(int partition, boolean ownTime, boolean hasId, GroupOffset slices) {
+        long time = event.timeNanos();
         // A content id includes the time. A given id can return with another time.
-        GroupOffset rule = !hasId ? offset : idKind == IdKind.CONTENT ? slices : GroupOffset.NONE;
-        return Math.floorMod(partition + rule.of(event.timeNanos(), ownTime), shards.size());
+        if (hasId && idKind == IdKind.CONTENT) {
+            newestIdNanos = Math.max(newestIdNanos, time);
+            return Math.floorMod(partition + slices.of(time, ownTime), groupCounts.at(time));
+        }
+        GroupOffset rule = hasId ? GroupOffset.NONE : offset;
+        long moved = rule.of(time, ownTime);
+        int home = partition % groupCounts.initial();
+        // The backend reduces the sum to a group, so a retry has the same parts after a growth.
+        if (rule instanceof GroupOffset.Continued && groupCounts.grows())
+            return home + Math.floorMod(moved, GroupCounts.GROWN_MAX);
+        return Math.floorMod(home + moved, groupCounts.current());
+    }
+
+    private PartBuilder builderOf(int shard) {
+        while (shards.size() <= shard)
+            shards.add(new PartBuilder(shards.size(), memory, partMemory));
+        return shards.get(shard);
     }
 
     /** Is called after each event, with its encoded size. The size of a refused event is 0. */
@@ -288,8 +307,9 @@ public abstract class EventCollector {
         return firstFailure;
     }
 
-    protected int shardCount() {
-        return shards.size();
+    /** Returns the routing of a first attempt. All events must have been added. */
+    protected IngestRouting routing() {
+        return new IngestRouting(groupCounts, groupCounts.current(), newestIdNanos);
     }
 
     protected List<IngestPart> finishParts() {

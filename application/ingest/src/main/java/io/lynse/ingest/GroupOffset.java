@@ -86,7 +86,7 @@ public sealed interface GroupOffset {
          * Returns the offsets of the request that follows this one.
          *
          * @param endNanos the time with which this request ends
-         * @param skewed the result of {@link Rotation#isSkewed} for this request
+         * @param skewed the result of {@link Rotation#spreads} for this request
          */
         public Continued next(long endNanos, boolean skewed, int groupCount) {
             return new Continued(

@@ -61,7 +61,7 @@ public final class ListenerBatch extends EventCollector {
      */
     public void commit(Deadline deadline) {
         List<IngestPart> parts = pending != null ? pending : finishParts();
-        var ingest = new Ingest(parts, settings.arrivalMillis(), key, 0, true);
+        var ingest = new Ingest(parts, settings.arrivalMillis(), key, 0, true, false, routing());
         IngestReport report =
                 admitted
                         ? store(ingest, deadline)

@@ -140,7 +140,8 @@ public final class RateAdmission {
      */
     private static Ingest subset(Ingest whole, List<IngestPart> parts) {
         var key = new IdempotencyKey(UUID.randomUUID().toString());
-        return new Ingest(parts, whole.arrivalMillis(), key, 0, whole.partial());
+        return new Ingest(
+                parts, whole.arrivalMillis(), key, 0, whole.partial(), false, whole.routing());
     }
 
     /** Leaves in each share the charge for the events that were not newly stored. */

@@ -17,18 +17,27 @@ public final class RetryKeys {
     static final int REQUESTS_MAX = 10_000;
     static final Duration LIFETIME = Duration.ofMinutes(15);
 
-    private record FailedAttempt(IdempotencyKey key, long nanos) {}
+    /**
+     * What a retry repeats, so that it has the same write ids and reaches the same groups.
+     *
+     * @param groups the number of groups over which the parts are spread
+     */
+    public record Attempt(IdempotencyKey key, int groups) {}
+
+    private record FailedAttempt(Attempt attempt, long nanos) {}
 
     private final LinkedHashMap<Long, FailedAttempt> byFingerprint = new LinkedHashMap<>();
 
-    /** Removes and returns the key of an equal request that failed, or returns null. */
-    public synchronized @Nullable IdempotencyKey take(long fingerprint, long nowNanos) {
+    /** Removes and returns the attempt of an equal request that failed, or returns null. */
+    public synchronized @Nullable Attempt take(long fingerprint, long nowNanos) {
         FailedAttempt failed = byFingerprint.remove(fingerprint);
-        return failed != null && nowNanos - failed.nanos < LIFETIME.toNanos() ? failed.key : null;
+        return failed != null && nowNanos - failed.nanos < LIFETIME.toNanos()
+                ? failed.attempt
+                : null;
     }
 
-    public synchronized void put(long fingerprint, IdempotencyKey key, long nowNanos) {
-        byFingerprint.putLast(fingerprint, new FailedAttempt(key, nowNanos));
+    public synchronized void put(long fingerprint, Attempt attempt, long nowNanos) {
+        byFingerprint.putLast(fingerprint, new FailedAttempt(attempt, nowNanos));
         if (byFingerprint.size() > REQUESTS_MAX) byFingerprint.pollFirstEntry();
     }
 }

@@ -7,7 +7,8 @@ import io.lynse.model.request.IdempotencyKey;
 import org.junit.jupiter.api.Test;
 
 class RetryKeysTest {
-    private static final IdempotencyKey KEY = new IdempotencyKey("key");
+    private static final RetryKeys.Attempt KEY =
+            new RetryKeys.Attempt(new IdempotencyKey("key"), 3);
 
     private final RetryKeys keys = new RetryKeys();
 

@@ -3,6 +3,7 @@ package io.lynse.metadata;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionName;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.version.FormatLevel;
@@ -218,7 +219,8 @@ public record ClusterImage(
                 Map.of(),
                 topology == null
                         ? null
-                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
+                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP)
+                                .withAllGroupsOpen(groups.size()),
                 formatLevel,
                 logSettings,
                 drops,
@@ -229,6 +231,54 @@ public record ClusterImage(
     /** Returns this first image of a cluster with another format level. */
     public ClusterImage withFormatLevel(int level) {
         return new ImageUpdate(this).withFormatLevel(level);
+    }
+
+    /** Returns this first image of equal nodes, for a cluster whose groups follow its nodes. */
+    public ClusterImage growing() {
+        return new ImageUpdate(this).withGrowth(Growth.from(groups.size()));
+    }
+
+    /** Returns null unless the cluster adds shard groups as nodes join. */
+    public @Nullable Growth growth() {
+        return topology == null ? null : topology.growth();
+    }
+
+    /** Returns the numbers of open groups that the cluster has had. */
+    public GroupCounts groupCounts() {
+        Growth growth = growth();
+        return growth == null ? GroupCounts.fixed(groups.size()) : growth.counts();
+    }
+
+    /** Returns the groups that requests use, which are all except the forming ones. */
+    public List<ShardGroupImage> openGroups() {
+        return List.copyOf(groups.values()).subList(0, openGroupCount());
+    }
+
+    /** Returns the names of the {@link #openGroups}. A group keeps its index. */
+    public List<ShardGroupId> openGroupIds() {
+        return List.copyOf(groups.keySet()).subList(0, openGroupCount());
+    }
+
+    /** Returns the groups that have been added, and that no request uses yet. */
+    public List<ShardGroupImage> formingGroups() {
+        return List.copyOf(groups.values()).subList(openGroupCount(), groups.size());
+    }
+
+    /** Returns the open groups that must not take log events yet. */
+    public List<ShardGroupId> unconfirmedGroupIds() {
+        Growth growth = growth();
+        return growth == null || growth.confirmed() == growth.open()
+                ? List.of()
+                : openGroupIds().subList(growth.confirmed(), growth.open());
+    }
+
+    public boolean isForming(ShardGroupId id) {
+        return openGroupCount() < groups.size() && !openGroupIds().contains(id);
+    }
+
+    private int openGroupCount() {
+        Growth growth = growth();
+        return growth == null ? groups.size() : growth.open();
     }
 
     public LabelRouting labelRouting() {
@@ -286,7 +336,13 @@ public record ClusterImage(
 
     /** Returns the largest number of shard groups that a new collection can span. */
     public int shardsMax() {
-        return Math.min(groups.size(), bucketCount);
+        return Math.min(openGroupCount(), bucketCount);
+    }
+
+    /** Like {@link #shardsMax}, but includes the groups that the cluster adds on request. */
+    public int requestableShardsMax() {
+        if (growth() == null) return shardsMax();
+        return Math.min(Math.max(groups.size(), GroupCounts.FIXED_DEFAULT), bucketCount);
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {

@@ -198,6 +198,32 @@ public sealed interface Command {
      */
     record PlaceReplica(ShardGroupId group, String host, long version) implements Command {}
 
+    /** Makes a cluster that grows add groups until it has this many. */
+    record RequestGroups(int groups) implements Command {}
+
+    /**
+     * Adds a forming group, whose only member is its primary. If the group exists and is still
+     * forming, the command replaces all its members.
+     *
+     * @param host the name of the primary's host
+     * @param version as in {@link PlaceReplica}, or 0 for a group that does not exist
+     */
+    record PlaceGroup(ShardGroupId group, String host, long version) implements Command {}
+
+    /**
+     * Raises the number of open groups, and starts a new primary epoch in the groups that were open
+     * before. Has no effect if that many are open.
+     *
+     * @param fromMillis the first event time at which Loki entries use the new number
+     */
+    record OpenGroups(int groups, long fromMillis) implements Command {}
+
+    /**
+     * Lets this many groups take log events. The first group must have committed an entry in an
+     * epoch that started when they were opened, or later.
+     */
+    record ConfirmGroups(int groups) implements Command {}
+
     /** A {@link RemoveReplica} that is rejected unless the group still has the given version. */
     record RetireReplica(ShardGroupId group, String uri, long version) implements Command {}
 

@@ -105,6 +105,10 @@ public sealed interface Decision {
                     Command.DrainHost _,
                     Command.ForgetHost _,
                     Command.PlaceReplica _,
+                    Command.RequestGroups _,
+                    Command.PlaceGroup _,
+                    Command.OpenGroups _,
+                    Command.ConfirmGroups _,
                     Command.RetireReplica _,
                     Command.BindNode _,
                     Command.Promote _,
@@ -210,6 +214,10 @@ public sealed interface Decision {
                     HostRules.drain(image, name, draining);
             case Command.ForgetHost(String name) -> HostRules.forget(image, name);
             case Command.PlaceReplica place -> HostRules.place(image, place);
+            case Command.RequestGroups(int groups) -> GrowthRules.request(image, groups);
+            case Command.PlaceGroup place -> GrowthRules.place(image, place);
+            case Command.OpenGroups open -> GrowthRules.open(image, open);
+            case Command.ConfirmGroups(int groups) -> GrowthRules.confirm(image, groups);
             case Command.RetireReplica retire -> HostRules.retire(image, retire);
             case Command.BindNode bind -> bind(image, bind);
             case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->

@@ -35,11 +35,28 @@ public final class GroupLayout {
                             + groupCount);
         }
         return initialGroups(
-                topology,
-                IntStream.range(0, groupCount)
-                        .mapToObj(number ->
-                                new ShardGroupId(String.format(Locale.ROOT, "g%02d", number)))
-                        .toList());
+                topology, IntStream.range(0, groupCount).mapToObj(GroupLayout::groupId).toList());
+    }
+
+    /** Returns the name of an equal-node cluster's group, counted from 0. */
+    public static ShardGroupId groupId(int number) {
+        return new ShardGroupId(String.format(Locale.ROOT, "g%02d", number));
+    }
+
+    /**
+     * Returns an image in which a cluster that grows has at least this many open groups. It serves
+     * estimates, and its new members do not exist.
+     */
+    public static ClusterImage projectGrowth(ClusterImage image, int groupCount) {
+        Topology topology = image.topology();
+        Growth growth = image.growth();
+        if (topology == null || growth == null || groupCount <= growth.open()) return image;
+        ClusterImage projected = image;
+        for (ShardGroupImage group : initialGroups(topology, groupCount)) {
+            if (!image.groups().containsKey(group.id()))
+                projected = projected.apply(new MetadataRecord.GroupAdded(group));
+        }
+        return projected.apply(new MetadataRecord.GrowthChanged(growth.withAllOpen(groupCount)));
     }
 
     /** Like {@link #initialGroups(Topology, int)}, for groups with the given names. */
@@ -85,7 +102,7 @@ public final class GroupLayout {
     }
 
     /**
-     * Returns the groups for a new collection, in the image's order. By default, without a
+     * Returns the open groups for a new collection, in the image's order. By default, without a
      * topology, these are all groups. With a topology the default is one group per ingest host,
      * because each further group adds a graph search to every query. The groups with the fewest
      * collections are chosen, and among those, groups with primaries on different hosts.
@@ -115,12 +132,12 @@ public final class GroupLayout {
                                 chosenPerHost.getOrDefault(primaryHosts.getOrDefault(id, ""), 0))
                         .thenComparing(ShardGroupId::value);
 
-        var unused = new HashSet<>(image.groups().keySet());
+        var unused = new HashSet<>(image.openGroupIds());
         for (int i = 0; i < count; i++) {
             ShardGroupId best = unused.stream().min(preferred).orElseThrow();
             unused.remove(best);
             chosenPerHost.merge(primaryHosts.getOrDefault(best, ""), 1, Integer::sum);
         }
-        return image.groups().keySet().stream().filter(id -> !unused.contains(id)).toList();
+        return image.openGroupIds().stream().filter(id -> !unused.contains(id)).toList();
     }
 }

@@ -120,6 +120,12 @@ final class ImageUpdate {
                 change(group, old -> old.withNewReplica(uri));
                 changeTopology(old -> old.withNextSerial(serial + 1));
             }
+            case MetadataRecord.GroupPlaced(ShardGroupImage placed, long serial) -> {
+                groups.put(placed.id(), placed);
+                changeTopology(old -> old.withNextSerial(serial + 1));
+            }
+            case MetadataRecord.GrowthChanged(Growth growth) ->
+                    changeTopology(old -> old.withGrowth(growth));
             case MetadataRecord.NodeBound(ShardGroupId group, String uri, NodeId node) ->
                     change(group, old -> old.bound(uri, node));
             case MetadataRecord.PrimaryPromoted(
@@ -162,6 +168,11 @@ final class ImageUpdate {
 
     ClusterImage withFormatLevel(int level) {
         formatLevel = level;
+        return build(base.metaEpoch());
+    }
+
+    ClusterImage withGrowth(Growth growth) {
+        changeTopology(old -> old.withGrowth(growth));
         return build(base.metaEpoch());
     }
 

@@ -104,6 +104,15 @@ public sealed interface MetadataRecord {
      */
     record ReplicaPlaced(ShardGroupId group, String uri, long serial) implements MetadataRecord {}
 
+    /**
+     * A forming group was added or replaced.
+     *
+     * @param serial the serial of its only member, which the record allocates
+     */
+    record GroupPlaced(ShardGroupImage group, long serial) implements MetadataRecord {}
+
+    record GrowthChanged(Growth growth) implements MetadataRecord {}
+
     record NodeBound(ShardGroupId group, String uri, NodeId node) implements MetadataRecord {}
 
     /**
@@ -168,6 +177,8 @@ public sealed interface MetadataRecord {
                     HostChanged _,
                     HostForgotten _,
                     ReplicaPlaced _,
+                    GroupPlaced _,
+                    GrowthChanged _,
                     NodeBound _,
                     PrimaryPromoted _,
                     ReplicaMarked _ ->

@@ -4,6 +4,8 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +37,10 @@ public final class RestoredImage {
             placed = GroupLayout.initialGroups(topology, ids);
             topology =
                     topology.withNextSerial(
-                            GroupLayout.FIRST_SERIAL
-                                    + (long) ids.size() * placed.getFirst().members().size());
+                                    GroupLayout.FIRST_SERIAL
+                                            + (long) ids.size()
+                                                    * placed.getFirst().members().size())
+                            .withGrowth(restoredGrowth(source));
         } else if (fresh.groups().keySet().equals(source.groups().keySet())) {
             placed = ids.stream().map(fresh::group).toList();
         } else {
@@ -85,6 +89,13 @@ public final class RestoredImage {
                 source.drops(),
                 source.labelRoutingFromMillis(),
                 source.longSlicesFromMillis());
+    }
+
+    /** No coordinator of the new cluster has an earlier image, so every group is confirmed. */
+    private static @Nullable Growth restoredGrowth(ClusterImage source) {
+        Growth growth = source.growth();
+        int groups = source.groups().size();
+        return growth == null ? null : growth.withAllOpen(groups).withConfirmed(groups);
     }
 
     /** Returns the image with a switch that only the checkpoints show. */

@@ -2,6 +2,8 @@ package io.lynse.metadata;
 
 import io.lynse.model.cluster.HostRole;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -18,13 +20,15 @@ import java.util.TreeMap;
  * @param hosts the hosts by name
  * @param raisesMinimum whether the replication factor was raised from 1, and {@code
  *     min_active_members} has still to follow
+ * @param growth null if the number of shard groups is fixed
  */
 public record Topology(
         int replicationFactor,
         List<String> seeds,
         long nextSerial,
         NavigableMap<String, HostImage> hosts,
-        boolean raisesMinimum) {
+        boolean raisesMinimum,
+        @Nullable Growth growth) {
 
     /** The maximum number of hosts. It bounds the size of the image. */
     public static final int HOSTS_MAX = 1024;
@@ -63,7 +67,7 @@ public record Topology(
                                 .formatted(other.uri(), host.uri(), host.name()));
             }
         }
-        return new Topology(replicationFactor, seeds, nextSerial, byName, false);
+        return new Topology(replicationFactor, seeds, nextSerial, byName, false, null);
     }
 
     /** Returns the host that runs a member. A host's own URI also finds that host. */
@@ -81,22 +85,31 @@ public record Topology(
 
     /** Returns this topology with another replication factor and {@link #raisesMinimum}. */
     public Topology withReplication(int factor, boolean raises) {
-        return new Topology(factor, seeds, nextSerial, hosts, raises);
+        return new Topology(factor, seeds, nextSerial, hosts, raises, growth);
+    }
+
+    public Topology withGrowth(@Nullable Growth next) {
+        return new Topology(replicationFactor, seeds, nextSerial, hosts, raisesMinimum, next);
+    }
+
+    /** See {@link Growth#withAllOpen}. */
+    Topology withAllGroupsOpen(int groups) {
+        return growth == null ? this : withGrowth(growth.withAllOpen(groups));
     }
 
     Topology withHost(HostImage host) {
         var changed = new TreeMap<>(hosts);
         changed.put(host.name(), host);
-        return new Topology(replicationFactor, seeds, nextSerial, changed, raisesMinimum);
+        return new Topology(replicationFactor, seeds, nextSerial, changed, raisesMinimum, growth);
     }
 
     Topology withoutHost(String name) {
         var remaining = new TreeMap<>(hosts);
         remaining.remove(name);
-        return new Topology(replicationFactor, seeds, nextSerial, remaining, raisesMinimum);
+        return new Topology(replicationFactor, seeds, nextSerial, remaining, raisesMinimum, growth);
     }
 
     Topology withNextSerial(long next) {
-        return new Topology(replicationFactor, seeds, next, hosts, raisesMinimum);
+        return new Topology(replicationFactor, seeds, next, hosts, raisesMinimum, growth);
     }
 }

@@ -15,13 +15,16 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.placement.GroupOpener;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.placement.HostRemovalService;
 import io.lynse.coordinator.placement.PlacementCollector;
 import io.lynse.coordinator.placement.PlacementLoop;
 import io.lynse.coordinator.placement.ReplicationFactorService;
+import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.control.HostStatus;
+import io.lynse.coordinator.stream.ClusterLogBackend;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.beans.factory.InitializingBean;
@@ -73,6 +76,8 @@ public class EqualNodes {
             LeaderCommands commands,
             ShardClients shards,
             Switchover switchover,
+            GroupCalls groups,
+            ClusterLogBackend logs,
             HealthSettings health,
             CoordinatorSettings settings) {
         return new PlacementLoop(
@@ -85,8 +90,8 @@ public class EqualNodes {
                         shards,
                         switchover,
                         health.interval().multipliedBy(health.failures())),
-                new MinActiveMembersService(
-                        authority, commands, shards, settings.coordinatorUri()));
+                new MinActiveMembersService(authority, commands, shards, settings.coordinatorUri()),
+                new GroupOpener(commands, groups, logs));
     }
 
     @Bean

@@ -79,6 +79,7 @@ public final class CollectionService {
     private final GroupCalls groups;
     private final SchemaCalls schema;
     private final CollectionLoads loads;
+    private final GroupRequests groupRequests;
     private final FormatGate gate;
     private final Function<ClusterImage, Optional<String>> outdatedReason;
     private final Consumer<ClusterImage> requireNodeRoom;
@@ -118,6 +119,7 @@ public final class CollectionService {
         this.gate = gate;
         this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
+        this.groupRequests = new GroupRequests(authority, commands);
         this.loads =
                 new CollectionLoads(
                         authority, commands, groups, schema, switches, unknownShards, storeImage);
@@ -207,6 +209,8 @@ public final class CollectionService {
         requireName(name, deadline);
         requireCurrentMetadata(deadline);
         unknownShards.requireCreatable(name, spec.shards(), deadline);
+        if (authority.image().databases().contains(name.database()))
+            groupRequests.await(spec.shards(), deadline);
     }
 
     private CollectionImage open(CollectionName name, CollectionSpec spec, Deadline deadline) {
@@ -244,7 +248,9 @@ public final class CollectionService {
         // Validate first, so that a rejected request does not raise the format level.
         Optional<LynseError> error =
                 DefinitionRules.validationError(
-                        authority.confirmedImage(deadline.atMost(PROPOSAL_TIMEOUT)),
+                        GroupRequests.project(
+                                authority.confirmedImage(deadline.atMost(PROPOSAL_TIMEOUT)),
+                                definition.spec().shards()),
                         name,
                         definition);
         if (error.isPresent()) throw new LynseException(error.get());
@@ -258,6 +264,7 @@ public final class CollectionService {
         loads.abandonAllOf(name, deadline);
         CollectionDefinition sized = WidthPolicy.withInitialShards(definition, authority.image());
         unknownShards.requireCreatable(name, sized.spec().shards(), deadline);
+        groupRequests.await(sized.spec().shards(), deadline);
         LeaderCommands.Result result = propose(new Command.DefineCollection(name, sized), deadline);
         CollectionImage declared =
                 ((MetadataRecord.CollectionDeclared) result.records().getFirst()).collection();
@@ -308,7 +315,7 @@ public final class CollectionService {
     private void requireShards(CollectionSpec spec, Deadline deadline) {
         if (spec.shards() == 0) return;
         Deadline within = deadline.atMost(PROPOSAL_TIMEOUT);
-        spec.requireValid(authority.confirmedImage(within).shardsMax());
+        spec.requireValid(authority.confirmedImage(within).requestableShardsMax());
         gate.requireEverywhere(FormatLevel.ROW_CHANGES, within);
     }
 
@@ -590,6 +597,6 @@ public final class CollectionService {
     }
 
     private List<ShardGroupId> allGroups() {
-        return List.copyOf(authority.image().groups().keySet());
+        return authority.image().openGroupIds();
     }
 }

@@ -9,7 +9,10 @@ import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.logs.GroupCounts;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -219,13 +222,8 @@ public record ClusterConfig(
      */
     public ClusterImage firstImage(String clusterId) {
         if (hostLayout instanceof HostLayout.NewCluster layout) {
-            return ClusterImage.initial(
-                    clusterId,
-                    bucketCount,
-                    layout.groups(),
-                    layout.replicationFactor(),
-                    layout.seeds(),
-                    layout.hosts());
+            int count = layout.groups() == 0 ? GroupCounts.FIXED_DEFAULT : layout.groups();
+            return firstImage(clusterId, layout, count);
         }
         if (hostLayout != null) {
             throw new IllegalStateException(
@@ -241,6 +239,32 @@ public record ClusterConfig(
             image = image.apply(new MetadataRecord.DatabaseCreated(database));
         }
         return image;
+    }
+
+    /**
+     * Like {@link #firstImage(String)}, for an empty cluster whose nodes support a format level.
+     * The groups follow the nodes only if that level allows it.
+     */
+    public ClusterImage firstImage(String clusterId, int formatLevel) {
+        if (hostLayout instanceof HostLayout.NewCluster layout
+                && layout.groups() == 0
+                && formatLevel >= FormatLevel.GROWING_GROUPS.number()) {
+            long ingest = layout.hosts().stream().filter(host -> host.has(HostRole.INGEST)).count();
+            return firstImage(clusterId, layout, Math.clamp(ingest, 1, GroupCounts.GROWN_MAX))
+                    .growing()
+                    .withFormatLevel(formatLevel);
+        }
+        return firstImage(clusterId).withFormatLevel(formatLevel);
+    }
+
+    private ClusterImage firstImage(String clusterId, HostLayout.NewCluster layout, int count) {
+        return ClusterImage.initial(
+                clusterId,
+                bucketCount,
+                count,
+                layout.replicationFactor(),
+                layout.seeds(),
+                layout.hosts());
     }
 
     private static ShardGroupImage image(Group group) {

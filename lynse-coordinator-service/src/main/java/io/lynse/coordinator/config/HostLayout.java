@@ -22,6 +22,7 @@ public sealed interface HostLayout {
     /**
      * A cluster that this host may form.
      *
+     * @param groups the number of shard groups, or 0 if the groups follow the nodes
      * @param seeds the seeds as HOST:PORT
      * @param hosts the hosts of the first image
      */

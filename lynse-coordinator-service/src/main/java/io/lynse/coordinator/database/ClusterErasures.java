@@ -51,7 +51,7 @@ public record ClusterErasures(CatalogLookup catalog, GroupCalls groups, ShardCli
     @Override
     public void start(
             long id, CollectionName name, @Nullable CollectionId collection, Deadline deadline) {
-        List<ShardGroupId> all = List.copyOf(groups.image().groups().keySet());
+        List<ShardGroupId> all = groups.image().openGroupIds();
         OutgoingEntry entry =
                 OutgoingEntry.eraseRows(new RowErasure(id, name, collection, all.size()));
         List<Long> _ =
@@ -69,7 +69,7 @@ public record ClusterErasures(CatalogLookup catalog, GroupCalls groups, ShardCli
     @Override
     public List<MemberProgress> members(Deadline deadline) {
         var members = new ArrayList<GroupMember>();
-        for (ShardGroupImage group : catalog.confirmedImage().groups().values()) {
+        for (ShardGroupImage group : catalog.confirmedImage().openGroups()) {
             for (MemberImage member : group.members())
                 members.add(
                         new GroupMember(group.id(), member.uri(), member.equals(group.primary())));

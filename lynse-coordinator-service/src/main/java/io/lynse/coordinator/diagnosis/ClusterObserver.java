@@ -1,5 +1,7 @@
 package io.lynse.coordinator.diagnosis;
 
+import io.lynse.backend.health.HealthCode;
+import io.lynse.backend.health.HealthProblem;
 import io.lynse.backend.health.HealthReport;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -110,7 +113,7 @@ public final class ClusterObserver {
         }
         Topology topology = image.topology();
         var groups = new ArrayList<SeenGroup>();
-        for (ShardGroupImage group : image.groups().values())
+        for (ShardGroupImage group : image.openGroups())
             groups.add(group(group, wantedMembers, expectedMembers.applyAsInt(group), topology));
         HealthReport report =
                 ClusterDiagnosis.of(
@@ -129,8 +132,24 @@ public final class ClusterObserver {
                                 plannedFills));
         report = SpaceShortages.addTo(report, shortages);
         var problems = new ArrayList<>(report.problems());
+        formingGroups(image).ifPresent(problems::add);
         MixedVersions.of(versions(groups, coordinatorVersions)).ifPresent(problems::add);
         return new HealthReport(report.status(), problems);
+    }
+
+    /** No request uses a forming group, so its missing members are no fault. */
+    private static Optional<HealthProblem> formingGroups(ClusterImage image) {
+        List<String> ids = image.formingGroups().stream().map(group -> group.id().value()).toList();
+        if (ids.isEmpty()) return Optional.empty();
+        return Optional.of(
+                HealthProblem.of(
+                        HealthCode.REPLICA_COPYING,
+                        HealthProblem.Level.INFO,
+                        Phrases.list(ids),
+                        ids,
+                        "The cluster is adding " + Phrases.shardGroups(ids),
+                        "No action is needed. A new group opens when the running copies have"
+                                + " finished"));
     }
 
     /** Returns the credential status of each healthy member, by URI. */

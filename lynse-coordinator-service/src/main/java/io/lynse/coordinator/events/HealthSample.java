@@ -50,7 +50,7 @@ record HealthSample(
             boolean hasQuorum) {
         var nodes = new HashMap<String, NodeCondition>();
         var groups = new HashMap<String, String>();
-        for (ShardGroupImage group : image.groups().values()) {
+        for (ShardGroupImage group : image.openGroups()) {
             health.group(group.id())
                     .filter(status -> !status.hasPrimary())
                     .ifPresent(status -> groups.put(group.id().value(), status.reason()));

@@ -265,9 +265,13 @@ final class BootstrapPolicy {
                     null);
         }
         if (!survey.observed()) return new Observe();
+        boolean grows =
+                local.groups() == 0
+                        && survey.reports().values().stream().allMatch(seed -> seed.groups() == 0);
+        int groups = grows ? 0 : SeedConflicts.fixedGroups(local.groups());
         return new Start(
                 new HostLayout.NewCluster(
-                        self, local.groups(), local.replicationFactor(), local.seeds(), hosts),
+                        self, groups, local.replicationFactor(), local.seeds(), hosts),
                 voters);
     }
 

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param secure whether the cluster port uses TLS
  * @param advertise HOST or HOST:PORT, stored as HOST:PORT; a seed uses its seed address instead
  * @param seeds the seeds as HOST:PORT, stored in lower case, sorted and without duplicates
+ * @param groups the configured number of shard groups, or 0 if the groups follow the nodes
  * @param statePath the coordinator's metadata cache
  */
 public record LocalHost(

@@ -2,6 +2,7 @@ package io.lynse.coordinator.formation;
 
 import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.logs.GroupCounts;
 
 import java.util.HashMap;
 import java.util.List;
@@ -63,11 +64,25 @@ final class SeedConflicts {
         if (!seeds.equals(local.seeds())) {
             return Optional.of(differs("cluster.seeds", local.seeds(), seeds, seed, report));
         }
-        if (report.groups() != local.groups()) {
+        if (fixedGroups(report.groups()) != fixedGroups(local.groups())) {
             return Optional.of(
-                    differs("cluster.groups", local.groups(), report.groups(), seed, report));
+                    differs(
+                            "cluster.groups",
+                            groupsText(local.groups()),
+                            groupsText(report.groups()),
+                            seed,
+                            report));
         }
         return Optional.empty();
+    }
+
+    /** A seed of an older release reports its default as if it were configured. */
+    static int fixedGroups(int configured) {
+        return configured == 0 ? GroupCounts.FIXED_DEFAULT : configured;
+    }
+
+    private static String groupsText(int configured) {
+        return configured == 0 ? "unset" : Integer.toString(configured);
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ConfigValue;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.logs.GroupCounts;
 
 import java.util.List;
 import java.util.Map;
@@ -23,9 +25,23 @@ final class TopologyDocument {
         out.put("replication_factor", topology.replicationFactor());
         out.put("seeds", topology.seeds());
         if (topology.raisesMinimum()) out.put("raises_minimum", true);
+        if (topology.growth() != null) out.put("growth", of(topology.growth()));
         out.put("next_serial", topology.nextSerial());
         out.put("nodes", topology.hosts().values().stream().map(TopologyDocument::of).toList());
         return out;
+    }
+
+    private static Map<String, Object> of(Growth growth) {
+        var out = new TreeMap<String, Object>();
+        out.put("initial_groups", growth.counts().initial());
+        out.put("steps", growth.counts().steps().stream().map(TopologyDocument::of).toList());
+        out.put("confirmed_groups", growth.confirmed());
+        out.put("requested_groups", growth.requested());
+        return out;
+    }
+
+    private static Map<String, Object> of(GroupCounts.Step step) {
+        return new TreeMap<>(Map.of("groups", step.groups(), "from_millis", step.fromMillis()));
     }
 
     private static Map<String, Object> of(HostImage host) {
@@ -46,17 +62,37 @@ final class TopologyDocument {
      */
     static Topology topology(ConfigValue entry) {
         entry.requireObject();
-        int replicationFactor =
-                entry.get("replication_factor").required("expected a whole number").integer(0);
+        int replicationFactor = number(entry, "replication_factor").integer(0);
         List<String> seeds =
                 entry.get("seeds").elements().stream().map(ConfigValue::requiredText).toList();
-        long nextSerial = entry.get("next_serial").required("expected a whole number").integer(0L);
+        long nextSerial = number(entry, "next_serial").integer(0L);
         List<HostImage> hosts =
                 entry.get("nodes").required("expected a list").elements().stream()
                         .map(TopologyDocument::host)
                         .toList();
         return construct(entry, () -> Topology.of(replicationFactor, seeds, nextSerial, hosts))
-                .withReplication(replicationFactor, entry.get("raises_minimum").bool(false));
+                .withReplication(replicationFactor, entry.get("raises_minimum").bool(false))
+                .withGrowth(entry.get("growth").isAbsent() ? null : growth(entry.get("growth")));
+    }
+
+    private static Growth growth(ConfigValue entry) {
+        int initial = number(entry, "initial_groups").integer(0);
+        int confirmed = number(entry, "confirmed_groups").integer(0);
+        int requested = number(entry, "requested_groups").integer(0);
+        List<GroupCounts.Step> steps =
+                entry.get("steps").elements().stream()
+                        .map(step ->
+                                new GroupCounts.Step(
+                                        number(step, "groups").integer(0),
+                                        number(step, "from_millis").integer(0L)))
+                        .toList();
+        return construct(
+                entry,
+                () -> new Growth(new GroupCounts(true, initial, steps), confirmed, requested));
+    }
+
+    private static ConfigValue number(ConfigValue entry, String key) {
+        return entry.get(key).required("expected a whole number");
     }
 
     private static HostImage host(ConfigValue entry) {

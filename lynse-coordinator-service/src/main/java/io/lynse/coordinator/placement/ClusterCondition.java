@@ -24,7 +24,7 @@ public enum ClusterCondition {
     public static ClusterCondition of(
             PlacementView view, boolean hasQuorum, Predicate<ShardGroupId> hasWorkingPrimary) {
         if (!hasQuorum) return DOWN;
-        return view.image().groups().values().stream()
+        return view.image().openGroups().stream()
                 .map(group -> hasWorkingPrimary.test(group.id()) ? ofGroup(view, group) : DOWN)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();

@@ -5,8 +5,11 @@ import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.lease.Leadership;
+import io.lynse.coordinator.placement.PlacementAction.ConfirmGroups;
 import io.lynse.coordinator.placement.PlacementAction.MovePrimary;
+import io.lynse.coordinator.placement.PlacementAction.OpenGroups;
 import io.lynse.coordinator.placement.PlacementAction.Place;
+import io.lynse.coordinator.placement.PlacementAction.PlaceGroup;
 import io.lynse.coordinator.placement.PlacementAction.RaiseMinActiveMembers;
 import io.lynse.coordinator.placement.PlacementAction.Retire;
 import io.lynse.coordinator.shardclient.NodeAddress;
@@ -43,6 +46,7 @@ public final class PlacementLoop implements AutoCloseable {
     private final LeaderCommands commands;
     private final SwitchoverService switchovers;
     private final MinActiveMembersService minimum;
+    private final GroupOpener opener;
     private final PeriodicTask task =
             new PeriodicTask("lynse-placement", this::pause, this::runOnce);
     private volatile boolean idle;
@@ -55,12 +59,14 @@ public final class PlacementLoop implements AutoCloseable {
             Leadership leadership,
             LeaderCommands commands,
             SwitchoverService switchovers,
-            MinActiveMembersService minimum) {
+            MinActiveMembersService minimum,
+            GroupOpener opener) {
         this.monitor = monitor;
         this.leadership = leadership;
         this.commands = commands;
         this.switchovers = switchovers;
         this.minimum = minimum;
+        this.opener = opener;
     }
 
     public void start() {
@@ -88,8 +94,9 @@ public final class PlacementLoop implements AutoCloseable {
         Deadline freshUntil = Deadline.after(INTERVAL);
         PlacementView view = monitor.view();
         idle =
-                view.image().groups().values().stream()
-                        .allMatch(group -> group.activeMembers().equals(group.members()));
+                view.image().formingGroups().isEmpty()
+                        && view.image().groups().values().stream()
+                                .allMatch(group -> group.activeMembers().equals(group.members()));
         for (PlacementAction action : PlacementPolicy.decide(view)) {
             idle = false;
             if (backoffs.containsKey(action)) continue;
@@ -125,6 +132,20 @@ public final class PlacementLoop implements AutoCloseable {
             case MovePrimary(var group, String uri) -> {
                 switchovers.run(group, NodeAddress.parse(uri), deadline);
                 event.addKeyValue("group", group).addKeyValue("member", uri).log("primary moved");
+            }
+            case PlaceGroup(var group, String host, long version) -> {
+                commands.propose(new Command.PlaceGroup(group, host, version), deadline);
+                event.addKeyValue("group", group)
+                        .addKeyValue("node", host)
+                        .log(version == 0 ? "shard group added" : "empty shard group formed again");
+            }
+            case OpenGroups(int count) ->
+                    event.addKeyValue("groups", count)
+                            .addKeyValue("loki_entries_from", opener.open(count, deadline))
+                            .log("new shard groups opened");
+            case ConfirmGroups(int count) -> {
+                opener.confirm(count, deadline);
+                event.addKeyValue("groups", count).log("new shard groups accept log events");
             }
             case RaiseMinActiveMembers(int members) -> {
                 minimum.change(members, deadline);

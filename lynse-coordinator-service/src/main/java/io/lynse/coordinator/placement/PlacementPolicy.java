@@ -24,9 +24,10 @@ import java.util.stream.Collectors;
  * leader continues the moves of the previous one.
  *
  * <p>In order of priority, the policy moves primaries off hosts that are leaving, restores the
- * replica count, removes surplus members, balances members, and balances primaries. A move adds a
- * member, waits until it is in sync, and then removes another. An in-sync member is removed only if
- * the replication factor is met by other members that are in sync and respond.
+ * replica count, removes surplus members, {@linkplain GrowthPolicy adds groups}, balances members,
+ * and balances primaries. A move adds a member, waits until it is in sync, and then removes
+ * another. An in-sync member is removed only if the replication factor is met by other members that
+ * are in sync and respond.
  *
  * <p>A member that has failed on a running host is replaced in the same way. If no other host is
  * free, the member is removed first, so that its own host can take the replacement. A failed member
@@ -115,8 +116,15 @@ public final class PlacementPolicy {
         for (ShardGroupImage group : List.copyOf(undecided)) {
             removeSurplus(group).ifPresent(action -> add(group, action));
         }
-        if (undecided.stream().noneMatch(this::awaitsReplacement)) balanceMembers();
-        if (actions.isEmpty() && fills.isEmpty()) primaries.nextMove().ifPresent(actions::add);
+        var growth = new GrowthPolicy(view, disks, this::awaitsReplacement);
+        List<PlacementAction> newGroups = growth.placements();
+        actions.addAll(newGroups);
+        if (actions.isEmpty()) growth.opening().ifPresent(actions::add);
+        if (newGroups.isEmpty() && !growth.delaysBalancing()) {
+            if (undecided.stream().noneMatch(this::awaitsReplacement)) balanceMembers();
+            if (actions.isEmpty() && fills.isEmpty()) primaries.nextMove().ifPresent(actions::add);
+        }
+        growth.confirmation().ifPresent(actions::addFirst);
         if (shouldRaiseMinActiveMembers()) {
             actions.add(new RaiseMinActiveMembers(Durability.REPLICATED_MINIMUM));
         }
@@ -139,8 +147,10 @@ public final class PlacementPolicy {
                         .sorted(Comparator.comparingInt(this::retainedCount))
                         .toList();
         for (ShardGroupImage group : incomplete) {
+            // A forming group has no data to copy.
+            boolean empty = view.image().isForming(group.id());
             projected.bestSpread(group.id(), targets(group)).stream()
-                    .filter(this::canStartFill)
+                    .filter(host -> empty || canStartFill(host))
                     .min(
                             Comparator.comparing(this::hasFailedMember)
                                     .thenComparingInt(projected::load))

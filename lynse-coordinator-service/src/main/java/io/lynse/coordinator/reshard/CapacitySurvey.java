@@ -44,7 +44,7 @@ public final class CapacitySurvey {
     }
 
     /**
-     * Returns when every group of both generations accepts writes.
+     * Returns when every open group of both generations accepts writes.
      *
      * @throws LynseException the error of a group that does not
      */
@@ -53,6 +53,7 @@ public final class CapacitySurvey {
         groups.allOrThrow(
                 Stream.concat(collection.table().groups().stream(), target.groups().stream())
                         .distinct()
+                        .filter(groups.image().openGroupIds()::contains)
                         .toList(),
                 group -> groups.awaitWritable(group, ATTEMPT_TIMEOUT, within));
     }
@@ -116,7 +117,12 @@ public final class CapacitySurvey {
     /** The members of one host report the same figures, so any one response suffices. */
     private Map<String, Map<Resource, Long>> freeByNode(
             ClusterImage image, BucketTable target, Deadline deadline) {
-        List<MemberImage> members = members(image, target);
+        // The image can have groups that the cluster has yet to add.
+        List<MemberImage> members =
+                target.groups().stream()
+                        .filter(groups.image().groups()::containsKey)
+                        .flatMap(group -> image.group(group).members().stream())
+                        .toList();
         Deadline within = deadline.atMost(ATTEMPT_TIMEOUT);
         var results = groups.inParallel(members, member -> freeBytes(member, within));
         var free = new HashMap<String, Map<Resource, Long>>();

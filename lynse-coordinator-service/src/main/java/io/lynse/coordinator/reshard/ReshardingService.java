@@ -1,5 +1,6 @@
 package io.lynse.coordinator.reshard;
 
+import io.lynse.coordinator.collection.GroupRequests;
 import io.lynse.coordinator.collection.UnknownShardMonitor;
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -145,21 +146,23 @@ public final class ReshardingService {
             int shards,
             Mode mode,
             Deadline deadline) {
-        requireStartable(image, collection, shards);
+        ClusterImage grown = GroupRequests.project(image, shards);
+        requireStartable(grown, collection, shards);
         unknownShards.requireRemovable(collection, deadline);
         CollectionName name = collection.name();
         var target =
                 BucketTable.striped(
-                        ReshardingRules.targetGroups(image, collection, shards),
+                        ReshardingRules.targetGroups(grown, collection, shards),
                         image.bucketCount());
         survey.requireGroups(collection, target, deadline);
         List<Estimate> estimates =
                 mode == Mode.FORCED
                         ? List.of()
-                        : survey.estimate(image, collection, target, deadline);
+                        : survey.estimate(grown, collection, target, deadline);
         if (mode == Mode.DRY_RUN)
             return new Plan(name, collection.table(), target, false, false, estimates);
         requireFit(name, estimates);
+        new GroupRequests(authority, commands).await(shards, deadline);
         // The level prevents a downgrade, so it is raised after all other checks.
         Deadline within = deadline.atMost(METADATA_TIMEOUT);
         gate.requireEverywhere(FormatLevel.RESHARDING, within);

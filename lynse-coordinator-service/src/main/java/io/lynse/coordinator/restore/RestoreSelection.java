@@ -87,11 +87,30 @@ public record RestoreSelection(
                         selected.cluster(), selected.name(), selected.created(), stored, manifests),
                 RestoreDecision.withNewerIds(
                         decision.image(), image.nextCollectionId(), catalogs.values()),
-                Stream.concat(skipped.stream(), losses.stream().map(Loss::describe)).toList(),
+                Stream.of(
+                                skipped.stream(),
+                                losses.stream().map(Loss::describe),
+                                groupsAfterImage(store, selected, image))
+                        .flatMap(Function.identity())
+                        .toList(),
                 Stream.concat(
                                 late.notices().stream(),
                                 LateDrops.afterImage(decision.image(), catalogs).stream())
                         .toList());
+    }
+
+    /** Describes the groups that have uploaded a checkpoint before any stored image listed them. */
+    private static Stream<String> groupsAfterImage(
+            ObjectStore store, StoredBackup selected, ClusterImage image) {
+        if (!selected.name().equals(BucketReader.LATEST_STATE)) return Stream.empty();
+        var reader = new BucketReader(store);
+        return reader.groups(selected.cluster()).stream()
+                .filter(group -> !image.groups().containsKey(group))
+                .filter(group -> reader.hasRestorePoint(selected.cluster(), group))
+                .map(group ->
+                        "the data of shard group "
+                                + group
+                                + ", which was added after the restored metadata was uploaded");
     }
 
     /**

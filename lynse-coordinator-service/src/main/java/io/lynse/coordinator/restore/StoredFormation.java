@@ -81,7 +81,7 @@ public final class StoredFormation implements FirstImageSource {
     public ClusterImage create(UUID raftGroup) {
         ClusterImage fresh = cluster.firstImage(UUID.randomUUID().toString());
         return withStore(() -> source().map(selection -> restored(raftGroup, fresh, selection)))
-                .orElseGet(() -> fresh.withFormatLevel(initialLevel.getAsInt()));
+                .orElseGet(() -> cluster.firstImage(fresh.clusterId(), initialLevel.getAsInt()));
     }
 
     /** Returns the state to restore, or empty if the cluster starts without data. */

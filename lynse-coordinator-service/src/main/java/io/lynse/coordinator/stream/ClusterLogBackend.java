@@ -17,6 +17,7 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
+import io.lynse.events.model.IngestRouting;
 import io.lynse.events.model.Rotation;
 import io.lynse.events.model.StreamLimit;
 import io.lynse.maintenance.retention.RetentionLoop;
@@ -24,9 +25,11 @@ import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.Topology;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.SkippedEvents;
 import io.lynse.model.request.Deadline;
@@ -38,12 +41,15 @@ import io.lynse.query.api.QueryShard;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores and reads log events on the shard groups. Every coordinator serves these requests from its
@@ -100,7 +106,12 @@ public final class ClusterLogBackend
 
     /** Groups are only ever appended to the image, so a group keeps its index. */
     private List<ShardGroupId> groupIds() {
-        return List.copyOf(authority.image().groups().keySet());
+        return authority.image().openGroupIds();
+    }
+
+    @Override
+    public GroupCounts groupCounts() {
+        return authority.image().groupCounts();
     }
 
     @Override
@@ -150,8 +161,7 @@ public final class ClusterLogBackend
     @Override
     public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         health.requireRoomForEvents(authority.image());
-        List<ShardGroupId> ids = groupIds();
-        RoutedIngest routed = routeAndClaim(ingest, ids, deadline);
+        RoutedIngest routed = routeAndClaim(ingest, deadline);
         Map<ShardGroupId, List<IngestPart>> partsByGroup = routed.partsByGroup();
         IngestEntries entries = routed.entries();
         // Without a key, a retry through another node would repeat the parts of the working groups.
@@ -174,6 +184,7 @@ public final class ClusterLogBackend
                                                     append(
                                                             each.getKey(),
                                                             OutgoingEntry.appendEvents(type, entry),
+                                                            ingest.routing(),
                                                             deadline));
                                     return true;
                                 }));
@@ -187,32 +198,58 @@ public final class ClusterLogBackend
     private record RoutedIngest(
             Map<ShardGroupId, List<IngestPart>> partsByGroup, IngestEntries entries) {}
 
+    /** One way to spread the parts of a request. */
+    private record Layout(IngestRouting routing, int rotation) {}
+
     /**
-     * A request with a client's key rotates only if events {@link #maySpread}, so its attempts can
-     * disagree. The claim covers the rotation, and every attempt follows the first claim.
+     * The attempts of a request with a client's key can disagree: it rotates only if events {@link
+     * #maySpread}, and the cluster may have grown. The claim covers the layout, and every attempt
+     * follows the first claim.
      */
-    private RoutedIngest routeAndClaim(Ingest ingest, List<ShardGroupId> ids, Deadline deadline) {
-        int rotation = Rotation.of(ingest, ids.size());
-        if (rotation == 0 || !ingest.hasClientKey())
-            return routeAndClaim(ingest, ids, rotation, deadline);
-        boolean rotates = maySpread();
-        try {
-            return routeAndClaim(ingest, ids, rotates ? rotation : 0, deadline);
-        } catch (LynseException failed) {
-            if (!(failed.error() instanceof LynseError.KeyReused)) throw failed;
-            return routeAndClaim(ingest, ids, rotates ? 0 : rotation, deadline);
+    private RoutedIngest routeAndClaim(Ingest ingest, Deadline deadline) {
+        int rotation = Rotation.of(ingest, ingest.routing());
+        boolean rotates = rotation != 0 && (!ingest.hasClientKey() || maySpread());
+        var layout = new Layout(ingest.routing(), rotates ? rotation : 0);
+        var tried = new HashSet<Layout>();
+        while (true) {
+            try {
+                return routeAndClaim(ingest, layout, deadline);
+            } catch (LynseException failed) {
+                if (!(failed.error() instanceof LynseError.KeyReused)) throw failed;
+                tried.add(layout);
+                layout =
+                        possibleLayouts(ingest)
+                                .filter(each -> !tried.contains(each))
+                                .findFirst()
+                                .orElseThrow(() -> failed);
+            }
         }
     }
 
-    private RoutedIngest routeAndClaim(
-            Ingest ingest, List<ShardGroupId> ids, int rotation, Deadline deadline) {
+    /** A rejected claim has updated the image, so the result includes the newest group count. */
+    private Stream<Layout> possibleLayouts(Ingest ingest) {
+        GroupCounts counts =
+                ingest.routing().counts().grows() ? groupCounts() : ingest.routing().counts();
+        return counts.newestFirst().stream()
+                .map(ingest.routing()::withGroups)
+                .flatMap(routing ->
+                        Stream.of(
+                                new Layout(routing, Rotation.of(ingest, routing)),
+                                new Layout(routing, 0)));
+    }
+
+    private RoutedIngest routeAndClaim(Ingest ingest, Layout layout, Deadline deadline) {
+        List<ShardGroupId> ids = groupIds();
+        IngestRouting routing = layout.routing();
+        int rotation = layout.rotation();
         Map<ShardGroupId, List<IngestPart>> partsByGroup =
                 ingest.parts().stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        part -> ids.get((part.shard() + rotation) % ids.size()),
+                                        part -> ids.get(routing.groupOf(part, rotation)),
                                         LinkedHashMap::new,
                                         Collectors.toList()));
+        awaitConfirmed(partsByGroup.keySet(), deadline);
         gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
         boolean sendsIds =
                 ingest.parts().stream()
@@ -221,11 +258,12 @@ public final class ClusterLogBackend
                         .distinct()
                         .allMatch(kind -> allowsIds(kind, partsByGroup.keySet()));
         // With another group count or rotation, a write id stands for other events.
-        int[] layout = rotation == 0 ? new int[] {ids.size()} : new int[] {ids.size(), rotation};
+        int count = routing.groups();
+        int[] numbers = rotation == 0 ? new int[] {count} : new int[] {count, rotation};
         var entries =
                 new IngestEntries(
                         ingest,
-                        RequestDigest.ofPart(ingest.digest(), layout),
+                        RequestDigest.ofPart(ingest.digest(), numbers),
                         ingest.blockBytesMax(
                                 blockBytesMax, authority.image().logSettings(), ids.size()),
                         sendsIds,
@@ -235,6 +273,24 @@ public final class ClusterLogBackend
         entries.report().setRotation(rotation);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);
+    }
+
+    /** Waits until no query can omit the groups. See {@link Growth}. */
+    private void awaitConfirmed(Set<ShardGroupId> targets, Deadline deadline) {
+        Deadline wait = deadline.atMost(GROUP_WAIT);
+        ClusterImage image = authority.image();
+        while (!Collections.disjoint(image.unconfirmedGroupIds(), targets)) {
+            if (wait.passed() || Thread.currentThread().isInterrupted()) {
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "the new shard groups %s accept events only after shard group %s has accepted a write; check lynse status"
+                                        .formatted(
+                                                image.unconfirmedGroupIds(),
+                                                image.openGroupIds().getFirst()),
+                                Duration.ofSeconds(1)));
+            }
+            image = authority.awaitNewer(image, wait);
+        }
     }
 
     /** A client asks for deduplication with its own ids, whereas the server adds content ids. */
@@ -278,6 +334,7 @@ public final class ClusterLogBackend
     public boolean maySpread() {
         return allNodesRotate()
                 && hasRoomToSpread()
+                && authority.image().unconfirmedGroupIds().isEmpty()
                 && groupIds().stream().noneMatch(groups::mayBeDown);
     }
 
@@ -298,23 +355,45 @@ public final class ClusterLogBackend
      * is then rejected before it stores an event, whichever groups its events belong to.
      *
      * <p>A retry must find the claim after a group was added, so the first group stores all claims.
-     * Only a cluster with a topology spreads them, because its groups are fixed.
+     * Only a cluster with a topology spreads them, because its home groups are fixed.
      */
     private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
-        int candidates = authority.image().topology() == null ? 1 : ids.size();
+        int candidates = authority.image().topology() == null ? 1 : groupCounts().initial();
         ShardGroupId home =
                 ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), candidates));
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
         WritePreparation.step(() -> write(home, entry, deadline));
     }
 
-    private SkippedEvents append(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
-        SkippedEvents skipped =
-                groups.write(
-                        group,
-                        ATTEMPT_TIMEOUT,
-                        deadline,
-                        (node, fence, attempt) -> node.appendEvents(fence, entry, attempt));
+    /** Ends the retries of a write, which a {@link LynseException} would not do. */
+    private static final class OutdatedRouting extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /**
+     * A growth starts a new epoch in every group, so a coordinator that has missed it learns of it
+     * before its entry is accepted.
+     */
+    private SkippedEvents append(
+            ShardGroupId group, OutgoingEntry entry, IngestRouting routing, Deadline deadline) {
+        SkippedEvents skipped;
+        try {
+            skipped =
+                    groups.write(
+                            group,
+                            ATTEMPT_TIMEOUT,
+                            deadline,
+                            (node, fence, attempt) -> {
+                                if (routing.isOutdated(groupCounts())) throw new OutdatedRouting();
+                                return node.appendEvents(fence, entry, attempt);
+                            });
+        } catch (OutdatedRouting outdated) {
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown(
+                            "the cluster has added shard groups since this node routed the request;"
+                                    + " send the request again"),
+                    outdated);
+        }
         hasStoredEvents = true;
         outages.remove(group);
         return skipped;

@@ -101,7 +101,7 @@ class VoterPolicyTest {
                 VoterPolicy.decide(
                                 current,
                                 states,
-                                new Topology(3, List.of("a:9400"), 1, registered, false),
+                                new Topology(3, List.of("a:9400"), 1, registered, false, null),
                                 unresponsiveFor)
                         .change();
 

@@ -51,6 +51,12 @@ final class ModelCluster {
         catchUp();
     }
 
+    /** Lets the groups follow the hosts. */
+    ModelCluster growing() {
+        image = image.growing();
+        return this;
+    }
+
     PlacementView view() {
         Set<String> responsive =
                 new PlacementView(image, liveness, Set.of())
@@ -230,9 +236,11 @@ final class ModelCluster {
         switch (action) {
             case PlacementAction.Place(var group, String name, long version) -> {
                 assertCanReceive(host(name));
-                assertThat(view().fills())
-                        .filteredOn(fill -> fill.host().name().equals(name))
-                        .hasSizeLessThan(PlacementPolicy.FILLS_PER_HOST_MAX);
+                if (!image.isForming(group)) {
+                    assertThat(view().fills())
+                            .filteredOn(fill -> fill.host().name().equals(name))
+                            .hasSizeLessThan(PlacementPolicy.FILLS_PER_HOST_MAX);
+                }
                 apply(new Command.PlaceReplica(group, name, version));
                 bindNewMembers();
             }
@@ -251,6 +259,14 @@ final class ModelCluster {
                 var epoch = image.group(group).epoch();
                 apply(new Command.SwitchOver(group, member(group, uri), epoch, epoch));
             }
+            case PlacementAction.PlaceGroup(var group, String name, long version) -> {
+                assertCanReceive(host(name));
+                apply(new Command.PlaceGroup(group, name, version));
+                bindNewMembers();
+            }
+            case PlacementAction.OpenGroups(int count) -> apply(new Command.OpenGroups(count, 0));
+            case PlacementAction.ConfirmGroups(int count) ->
+                    apply(new Command.ConfirmGroups(count));
             case PlacementAction.RaiseMinActiveMembers(int minimum) ->
                     apply(new Command.SetMinActiveMembers(minimum));
         }

@@ -268,6 +268,10 @@ class PlacementPolicyTest {
             case PlacementAction.Retire retire -> "retire " + hostOf(view, retire.uri());
             case PlacementAction.MovePrimary move -> "primary " + hostOf(view, move.uri());
             case PlacementAction.RaiseMinActiveMembers raise -> "minimum " + raise.minimum();
+            case PlacementAction.PlaceGroup _,
+                    PlacementAction.OpenGroups _,
+                    PlacementAction.ConfirmGroups _ ->
+                    action.toString();
         };
     }
 

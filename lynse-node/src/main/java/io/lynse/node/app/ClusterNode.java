@@ -100,7 +100,7 @@ class ClusterNode {
                         cluster.seeds(),
                         cluster.roles(),
                         cluster.zone(),
-                        cluster.groups(),
+                        cluster.fixedGroups(),
                         cluster.replicationFactor()),
                 members,
                 new Credentials(
@@ -143,7 +143,7 @@ class ClusterNode {
                         cluster.seeds(),
                         cluster.roles(),
                         cluster.zone(),
-                        cluster.groups(),
+                        cluster.fixedGroups(),
                         cluster.replicationFactor(),
                         node.statePath());
         // The coordinator's own clients do not exist yet, because they depend on this result.

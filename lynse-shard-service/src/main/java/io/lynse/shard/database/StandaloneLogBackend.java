@@ -13,6 +13,7 @@ import io.lynse.maintenance.retention.RuleLoop;
 import io.lynse.maintenance.retention.StreamDrops;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.BlockExpiry;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.SkippedEvents;
@@ -200,6 +201,11 @@ public final class StandaloneLogBackend
     @Override
     public boolean maySpread() {
         return true;
+    }
+
+    @Override
+    public GroupCounts groupCounts() {
+        return GroupCounts.fixed(shards().size());
     }
 
     @Override

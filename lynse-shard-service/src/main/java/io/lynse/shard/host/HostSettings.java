@@ -14,6 +14,7 @@ import java.util.Set;
  * @param name the node's name in the cluster, which must not change
  * @param bindHost the local address to listen on
  * @param port the gRPC port, or 0 for any free port
+ * @param groups the configured number of shard groups, or 0 if the groups follow the nodes
  */
 public record HostSettings(
         Path dataDir,

@@ -209,7 +209,8 @@ public final class IngestRequest extends EventCollector {
                                         key,
                                         digestWithRouting(body.finishDigest()),
                                         false,
-                                        isRotatable()),
+                                        isRotatable(),
+                                        routing()),
                                 this::store)
                         : storeWithoutKey(parts, partial, rates);
         countOutcomes(parts, report);
@@ -233,7 +234,7 @@ public final class IngestRequest extends EventCollector {
                         ? continued
                         : new GroupOffset.Continued(EpochTimes.NONE, rotation, rotation);
         GroupOffset.Continued next =
-                used.next(lines.endNanos(), Rotation.isSkewed(parts, shardCount()), shardCount());
+                used.next(lines.endNanos(), Rotation.spreads(parts, routing()), routing().groups());
         if (next.others() != 0 && !backend.maySpread())
             next = new GroupOffset.Continued(next.lastNanos(), next.last(), 0);
         // An older node rejects a context with offsets.
@@ -248,20 +249,24 @@ public final class IngestRequest extends EventCollector {
 
     private IngestReport storeWithoutKey(
             List<IngestPart> parts, boolean partial, RateAdmission rates) {
-        // With another number of groups or another split, a write id would stand for other events.
-        long fingerprint = body.fingerprint() + shardCount();
+        // With other home groups or another split, a write id would stand for other events.
+        long fingerprint = body.fingerprint() + routing().counts().initial();
         for (IngestPart part : parts)
             fingerprint = 31 * (31 * fingerprint + part.shard()) + part.events();
-        IdempotencyKey earlier = retryKeys.take(fingerprint, System.nanoTime());
-        IdempotencyKey generated = earlier != null ? earlier : generateKey();
+        RetryKeys.Attempt earlier = retryKeys.take(fingerprint, System.nanoTime());
+        RetryKeys.Attempt attempt =
+                earlier != null
+                        ? earlier
+                        : new RetryKeys.Attempt(generateKey(), routing().groups());
         var ingest =
                 new Ingest(
                         parts,
                         settings.arrivalMillis(),
-                        generated,
+                        attempt.key(),
                         0,
                         partial,
-                        generated.text().startsWith(ROTATABLE_KEY_PREFIX));
+                        attempt.key().text().startsWith(ROTATABLE_KEY_PREFIX),
+                        routing().withGroups(attempt.groups()));
         boolean storedInPart = earlier != null;
         try {
             IngestReport report;
@@ -280,7 +285,7 @@ public final class IngestRequest extends EventCollector {
                             && (storedInPart || failure instanceof LynseError.OutcomeUnknown);
             return report;
         } finally {
-            if (storedInPart) retryKeys.put(fingerprint, generated, System.nanoTime());
+            if (storedInPart) retryKeys.put(fingerprint, attempt, System.nanoTime());
         }
     }
 

@@ -90,7 +90,7 @@ public final class StoredBytesCollector implements MultiCollector {
     private GaugeSnapshot measureStreams() {
         try {
             List<StreamSummary> parts =
-                    StreamSizes.ofAllGroups(logs.shards(), Deadline.after(TIMEOUT));
+                    StreamSizes.ofAllGroups(logs::shards, Deadline.after(TIMEOUT));
             return streams(
                     StreamSummary.totalBytes(parts),
                     parts.stream()

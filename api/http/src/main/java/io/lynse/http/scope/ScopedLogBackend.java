@@ -10,6 +10,7 @@ import io.lynse.http.auth.KeyQuota;
 import io.lynse.http.auth.KeyScope;
 import io.lynse.http.quota.StorageQuotas;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.IdempotencyKey;
@@ -61,6 +62,11 @@ public final class ScopedLogBackend implements LogBackend {
     @Override
     public boolean allNodesRotate() {
         return all.allNodesRotate();
+    }
+
+    @Override
+    public GroupCounts groupCounts() {
+        return all.groupCounts();
     }
 
     @Override
@@ -133,7 +139,8 @@ public final class ScopedLogBackend implements LogBackend {
                                         key,
                                         ingest.digest(),
                                         ingest.partial(),
-                                        ingest.rotatable()),
+                                        ingest.rotatable(),
+                                        ingest.routing()),
                                 memory,
                                 deadline));
     }

@@ -1,6 +1,7 @@
 package io.lynse.http.ingest;
 
 import io.lynse.backend.LogBackend;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.query.api.DeletionTarget;
 
@@ -24,6 +25,11 @@ public interface FakeLogBackend extends LogBackend {
     @Override
     default boolean maySpread() {
         return true;
+    }
+
+    @Override
+    default GroupCounts groupCounts() {
+        return GroupCounts.fixed(shards().size());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.source.StreamSummary;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Reads the sizes of the streams of one shard group. */
 public interface StreamSizes {
@@ -18,16 +19,16 @@ public interface StreamSizes {
 
     /** Returns the reader that calls the group through the query engine. */
     static StreamSizes byQuery() {
-        return (shard, deadline) -> ofAllGroups(List.of(shard), deadline);
+        return (shard, deadline) -> ofAllGroups(() -> List.of(shard), deadline);
     }
 
     /**
      * Returns one element per stream and group. Calls the groups in parallel, and throws as {@link
      * #read} does.
      */
-    static List<StreamSummary> ofAllGroups(List<QueryShard> shards, Deadline deadline) {
+    static List<StreamSummary> ofAllGroups(Supplier<List<QueryShard>> shards, Deadline deadline) {
         long memoryBytesMax = 16 << 20; // far more than the summaries of all streams
-        return new DistributedQueries(() -> shards, memoryBytesMax)
+        return new DistributedQueries(shards, memoryBytesMax)
                 .streams(deadline).stream().flatMap(group -> group.streams().stream()).toList();
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * What retention would delete now.
@@ -31,7 +32,8 @@ public record ExpiryPreview(
     }
 
     /** Counts what one cutoff for all streams would delete. */
-    static ExpiryPreview read(List<QueryShard> shards, long cutoffMillis, Deadline deadline) {
+    static ExpiryPreview read(
+            Supplier<List<QueryShard>> shards, long cutoffMillis, Deadline deadline) {
         GroupReads<List<StreamSummary>> reads =
                 GroupReads.read(
                         shards, (group, within) -> group.expiring(cutoffMillis, within), deadline);
@@ -46,7 +48,8 @@ public record ExpiryPreview(
         return new ExpiryPreview(cutoffMillis, streams, reads.unavailableGroups());
     }
 
-    static ExpiryPreview read(List<QueryShard> shards, RetentionPlan plan, Deadline deadline) {
+    static ExpiryPreview read(
+            Supplier<List<QueryShard>> shards, RetentionPlan plan, Deadline deadline) {
         long cutoffMillis = plan.byAge().arrivedBeforeMillis();
         if (plan.settings().rules().isEmpty()) return read(shards, cutoffMillis, deadline);
         GroupReads<List<BlockSummary>> reads =

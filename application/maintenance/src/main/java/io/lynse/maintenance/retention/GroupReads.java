@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The responses of the shard groups to one request.
@@ -24,19 +25,25 @@ record GroupReads<T>(Map<String, T> byGroup, Map<String, Throwable> failures) {
 
     /** Calls the groups in parallel. Blocks. */
     static <T> GroupReads<T> read(
-            List<QueryShard> shards,
+            Supplier<List<QueryShard>> shards,
             BiFunction<DistributedQueries, Deadline, T> request,
             Deadline deadline) {
         var reads = new LinkedHashMap<String, Future<T>>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (QueryShard shard : shards) {
-                var queries = new DistributedQueries(() -> List.of(shard), MEMORY_BYTES_MAX);
-                reads.put(
-                        shard.name(),
-                        threads.submit(
-                                () -> request.apply(queries, deadline.atMost(GROUP_TIMEOUT))));
-            }
-        }
+        QueryShard.inRounds(
+                shards,
+                round -> {
+                    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                        for (QueryShard shard : round) {
+                            var queries =
+                                    new DistributedQueries(() -> List.of(shard), MEMORY_BYTES_MAX);
+                            reads.put(
+                                    shard.name(),
+                                    threads.submit(() ->
+                                            request.apply(
+                                                    queries, deadline.atMost(GROUP_TIMEOUT))));
+                        }
+                    }
+                });
         var byGroup = new LinkedHashMap<String, T>();
         var failures = new LinkedHashMap<String, Throwable>();
         reads.forEach((group, read) -> {

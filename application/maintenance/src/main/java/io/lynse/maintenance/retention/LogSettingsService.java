@@ -231,7 +231,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                         previous,
                         next,
                         ExpiryPreview.read(
-                                deployment.shards(),
+                                deployment::shards,
                                 plan(current(), next, after, survey),
                                 deadline));
         if (!confirmed) return change;
@@ -276,7 +276,7 @@ public final class LogSettingsService implements ActiveLogSettings, AutoCloseabl
                         before,
                         after,
                         ExpiryPreview.read(
-                                deployment.shards(),
+                                deployment::shards,
                                 plan(after, after.retention(), now, survey),
                                 deadline));
         if (!confirmed) return change;

@@ -112,7 +112,7 @@ public final class RuleLoop implements AutoCloseable {
     private void runRound(RetentionPlan plan, List<QueryShard> shards, boolean checksAges) {
         GroupReads<GroupState> reads =
                 GroupReads.read(
-                        shards,
+                        () -> shards,
                         (group, deadline) -> read(group, plan, checksAges, deadline),
                         Deadline.after(GroupReads.GROUP_TIMEOUT));
         countMissedRounds(reads.failures());

@@ -55,7 +55,7 @@ public final class StreamDrops {
      * @throws LynseException NotFound if every group has reported that it lacks the stream
      */
     public StreamSize measure(String stream, Deadline deadline) {
-        ExpiryPreview all = ExpiryPreview.read(target.shards(), Long.MAX_VALUE, deadline);
+        ExpiryPreview all = ExpiryPreview.read(target::shards, Long.MAX_VALUE, deadline);
         if (!all.streams().containsKey(stream) && all.unavailableGroups().isEmpty())
             throw new LynseException(new LynseError.NotFound("index", stream));
         ExpiringEvents size = all.streams().getOrDefault(stream, new ExpiringEvents(0, 0));
@@ -70,13 +70,20 @@ public final class StreamDrops {
     public void drop(String stream, Deadline deadline) {
         target.requireDropSupport(deadline);
         var drops = new LinkedHashMap<String, Future<?>>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (QueryShard shard : target.shards())
-                drops.put(
-                        shard.name(),
-                        threads.submit(
-                                () -> target.drop(shard, stream, deadline.atMost(GROUP_TIMEOUT))));
-        }
+        QueryShard.inRounds(
+                target::shards,
+                round -> {
+                    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                        for (QueryShard shard : round)
+                            drops.put(
+                                    shard.name(),
+                                    threads.submit(() ->
+                                            target.drop(
+                                                    shard,
+                                                    stream,
+                                                    deadline.atMost(GROUP_TIMEOUT))));
+                    }
+                });
         var failures = new ArrayList<String>();
         drops.forEach((group, drop) -> {
             if (drop.state() == Future.State.SUCCESS) return;

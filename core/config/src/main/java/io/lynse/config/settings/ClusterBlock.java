@@ -87,9 +87,11 @@ public record ClusterBlock(
                         section = "cluster",
                         min = 1,
                         max = 100,
-                        help = "Number of shard groups. Fixed when the cluster forms.")
-                @DefaultValue("12")
-                int groups,
+                        help =
+                                "Fixed number of shard groups of a new cluster. If unset, the"
+                                        + " cluster has one group per `ingest` node, and gains"
+                                        + " groups as nodes join.")
+                @Nullable Integer groups,
         @Env("LYNSE_CLUSTER_REPLICATION_FACTOR")
                 @Setting(
                         section = "cluster",
@@ -106,6 +108,11 @@ public record ClusterBlock(
         seeds = List.copyOf(seeds);
         if (advertise != null) advertise = HostPort.parse(advertise, grpcPort).toString();
         zone = Objects.requireNonNullElse(zone, "");
+    }
+
+    /** Returns the configured number of shard groups, or 0 if the groups follow the nodes. */
+    public int fixedGroups() {
+        return Objects.requireNonNullElse(groups, 0);
     }
 
     /** Returns the text of each value by its key. The text of an unset value is empty. */

@@ -105,6 +105,10 @@ public final class ChangeWire {
                             .setGroup(group.value())
                             .setUri(uri)
                             .setSerial(serial);
+            case MetadataRecord.GroupPlaced(var group, long serial) ->
+                    out.getGroupPlacedBuilder().setGroup(ImageWire.group(group)).setSerial(serial);
+            case MetadataRecord.GrowthChanged(var growth) ->
+                    out.setGrowthChanged(HostWire.growth(growth));
             case MetadataRecord.NodeBound(var group, var uri, var node) ->
                     out.getNodeBoundBuilder()
                             .setGroup(group.value())
@@ -221,6 +225,12 @@ public final class ChangeWire {
                 yield new MetadataRecord.ReplicaPlaced(
                         new ShardGroupId(placed.getGroup()), placed.getUri(), placed.getSerial());
             }
+            case GROUP_PLACED ->
+                    new MetadataRecord.GroupPlaced(
+                            ImageWire.group(message.getGroupPlaced().getGroup()),
+                            message.getGroupPlaced().getSerial());
+            case GROWTH_CHANGED ->
+                    new MetadataRecord.GrowthChanged(HostWire.growth(message.getGrowthChanged()));
             case NODE_BOUND -> {
                 var bound = message.getNodeBound();
                 yield new MetadataRecord.NodeBound(

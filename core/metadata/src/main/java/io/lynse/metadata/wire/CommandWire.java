@@ -125,6 +125,15 @@ public final class CommandWire {
                             .setGroup(group.value())
                             .setHost(host)
                             .setVersion(version);
+            case Command.RequestGroups(int groups) -> out.setRequestGroups(groups);
+            case Command.PlaceGroup(var group, var host, long version) ->
+                    out.getPlaceGroupBuilder()
+                            .setGroup(group.value())
+                            .setHost(host)
+                            .setVersion(version);
+            case Command.OpenGroups(int groups, long fromMillis) ->
+                    out.getOpenGroupsBuilder().setGroups(groups).setFromMillis(fromMillis);
+            case Command.ConfirmGroups(int groups) -> out.setConfirmGroups(groups);
             case Command.SetReplicationFactor(int expected, int factor) ->
                     out.getSetReplicationFactorBuilder()
                             .setExpected(expected)
@@ -296,6 +305,17 @@ public final class CommandWire {
                 yield new Command.PlaceReplica(
                         new ShardGroupId(place.getGroup()), place.getHost(), place.getVersion());
             }
+            case REQUEST_GROUPS -> new Command.RequestGroups(message.getRequestGroups());
+            case PLACE_GROUP -> {
+                var place = message.getPlaceGroup();
+                yield new Command.PlaceGroup(
+                        new ShardGroupId(place.getGroup()), place.getHost(), place.getVersion());
+            }
+            case OPEN_GROUPS ->
+                    new Command.OpenGroups(
+                            message.getOpenGroups().getGroups(),
+                            message.getOpenGroups().getFromMillis());
+            case CONFIRM_GROUPS -> new Command.ConfirmGroups(message.getConfirmGroups());
             case SET_REPLICATION_FACTOR -> {
                 var set = message.getSetReplicationFactor();
                 yield new Command.SetReplicationFactor(

@@ -1,12 +1,15 @@
 package io.lynse.metadata.wire;
 
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.cluster.HostDisk;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.wire.v1.DiskReport;
 import io.lynse.wire.v1.HostEntry;
+import io.lynse.wire.v1.MetadataGrowth;
 import io.lynse.wire.v1.MetadataTopology;
 
 import java.util.EnumSet;
@@ -76,8 +79,9 @@ public final class HostWire {
     }
 
     static MetadataTopology topology(Topology topology) {
-        return MetadataTopology.newBuilder()
-                .setReplicationFactor(topology.replicationFactor())
+        var out = MetadataTopology.newBuilder();
+        if (topology.growth() != null) out.setGrowth(growth(topology.growth()));
+        return out.setReplicationFactor(topology.replicationFactor())
                 .addAllSeeds(topology.seeds())
                 .setNextSerial(topology.nextSerial())
                 .setRaisesMinimum(topology.raisesMinimum())
@@ -91,6 +95,29 @@ public final class HostWire {
                         message.getSeedsList(),
                         message.getNextSerial(),
                         message.getHostsList().stream().map(HostWire::host).toList())
-                .withReplication(message.getReplicationFactor(), message.getRaisesMinimum());
+                .withReplication(message.getReplicationFactor(), message.getRaisesMinimum())
+                .withGrowth(message.hasGrowth() ? growth(message.getGrowth()) : null);
+    }
+
+    static MetadataGrowth growth(Growth growth) {
+        var out =
+                MetadataGrowth.newBuilder()
+                        .setInitialGroups(growth.counts().initial())
+                        .setConfirmedGroups(growth.confirmed())
+                        .setRequestedGroups(growth.requested());
+        for (GroupCounts.Step step : growth.counts().steps())
+            out.addStepsBuilder().setGroups(step.groups()).setFromMillis(step.fromMillis());
+        return out.build();
+    }
+
+    static Growth growth(MetadataGrowth message) {
+        List<GroupCounts.Step> steps =
+                message.getStepsList().stream()
+                        .map(step -> new GroupCounts.Step(step.getGroups(), step.getFromMillis()))
+                        .toList();
+        return new Growth(
+                new GroupCounts(true, message.getInitialGroups(), steps),
+                message.getConfirmedGroups(),
+                message.getRequestedGroups());
     }
 }

@@ -14,6 +14,7 @@ import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.Generation;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
@@ -40,6 +41,7 @@ import io.lynse.model.collection.CollectionSwitch;
 import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.IngestRate;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
@@ -200,6 +202,10 @@ class MetadataWireTest {
                     new Command.DrainHost("a", false),
                     new Command.ForgetHost("a"),
                     new Command.PlaceReplica(SG0, "a", 12),
+                    new Command.RequestGroups(12),
+                    new Command.PlaceGroup(SG0, "a", 3),
+                    new Command.OpenGroups(4, 1_800_000_000_000L),
+                    new Command.ConfirmGroups(4),
                     new Command.RetireReplica(SG0, "grpc://a:9400/sg0-7", 12),
                     new Command.BindNode(SG0, "http://a:1", new NodeId("node-a")),
                     new Command.Promote(SG0, A, new Epoch(7), new Epoch(9)),
@@ -256,6 +262,13 @@ class MetadataWireTest {
                     new MetadataRecord.LogSettingsSet(LOG_SETTINGS, SG0, new Lsn(4)),
                     new MetadataRecord.HostChanged(HOST),
                     new MetadataRecord.HostForgotten("a"),
+                    new MetadataRecord.GroupPlaced(
+                            new ShardGroupImage(SG0, A, new Epoch(2), 3, List.of()), 7),
+                    new MetadataRecord.GrowthChanged(
+                            new Growth(
+                                    GroupCounts.growingFrom(1).grownTo(3, 5).grownTo(12, 9),
+                                    3,
+                                    12)),
                     new MetadataRecord.ReplicaPlaced(SG0, "grpc://a:9400/sg0-7", 7),
                     new MetadataRecord.NodeBound(SG0, "http://a:1", new NodeId("node-a")),
                     new MetadataRecord.PrimaryPromoted(

@@ -190,6 +190,11 @@ public final class BucketReader {
                 .isPresent();
     }
 
+    /** Returns whether a group has uploaded a checkpoint, usable or not. */
+    public boolean hasRestorePoint(String cluster, ShardGroupId group) {
+        return restorePointInfo(cluster, group).isPresent();
+    }
+
     private Optional<ObjectInfo> restorePointInfo(String cluster, ShardGroupId group) {
         for (Epoch epoch : epochs(cluster, group).reversed()) {
             Optional<ObjectInfo> last =

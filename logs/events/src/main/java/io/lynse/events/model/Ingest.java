@@ -15,6 +15,7 @@ import java.util.List;
  * @param digest identifies the request's content if the client chose the key, and is otherwise 0
  * @param partial whether to store events even if another group of the request is known to be down
  * @param rotatable whether a {@link Rotation} may move the parts to other groups
+ * @param routing maps the parts to groups
  */
 public record Ingest(
         List<IngestPart> parts,
@@ -22,16 +23,8 @@ public record Ingest(
         IdempotencyKey key,
         long digest,
         boolean partial,
-        boolean rotatable) {
-    /** Creates a request whose parts stay in their groups. */
-    public Ingest(
-            List<IngestPart> parts,
-            long arrivalMillis,
-            IdempotencyKey key,
-            long digest,
-            boolean partial) {
-        this(parts, arrivalMillis, key, digest, partial, false);
-    }
+        boolean rotatable,
+        IngestRouting routing) {
 
     public boolean hasClientKey() {
         return digest != 0;

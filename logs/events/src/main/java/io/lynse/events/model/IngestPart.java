@@ -7,7 +7,7 @@ import java.util.List;
  * The events of one request that become one log entry of one shard group. The same request always
  * gives the same parts, so a retry can be recognized by {@code shard} and {@code number}.
  *
- * @param shard the index of the shard group, before any {@link Rotation}
+ * @param shard selects the shard group, through {@link IngestRouting#groupOf}
  * @param number the position among the request's parts for this shard, from 0
  * @param idKind the kind of the ids, if there are any
  */

@@ -34,35 +34,44 @@ public final class Rotation {
     private Rotation() {}
 
     /** Returns the rotation of a request, from 0 to below the number of groups. */
-    public static int of(Ingest ingest, int groupCount) {
+    public static int of(Ingest ingest, IngestRouting routing) {
         // Only the group that has stored an id recognizes it, and it can return in any request.
         if (!ingest.rotatable()
                 || ingest.parts().stream().anyMatch(IngestPart::hasIds)
-                || !isSkewed(ingest.parts(), groupCount)) return 0;
+                || !spreads(ingest.parts(), routing)) return 0;
         long hash = ByteBuffer.wrap(ingest.key().streamWriteId("rotation")).getLong();
-        return Math.floorMod(hash, groupCount);
+        return Math.floorMod(hash, routing.groups());
+    }
+
+    /**
+     * Returns whether a request should leave its home groups. A group that was added later is no
+     * host's home group, so in a cluster that has grown, every large request is skewed.
+     */
+    public static boolean spreads(List<IngestPart> parts, IngestRouting routing) {
+        boolean hasGrown = routing.groups() > routing.counts().initial();
+        return isSkewed(parts, routing.groups(), hasGrown ? 0 : SKEW_FACTOR);
     }
 
     /** Returns whether the parts are large, and load one group much more than the others. */
-    public static boolean isSkewed(List<IngestPart> parts, int groupCount) {
+    private static boolean isSkewed(List<IngestPart> parts, int groupCount, int factor) {
         long[] events = new long[groupCount];
         long[] bytes = new long[groupCount];
         for (IngestPart part : parts) {
             for (IngestPart.StreamEvents stream : part.streams()) {
-                events[part.shard()] += stream.count();
-                bytes[part.shard()] += stream.expandedBytes();
+                events[part.shard() % groupCount] += stream.count();
+                bytes[part.shard() % groupCount] += stream.expandedBytes();
             }
         }
-        return isSkewed(events, EVENTS_MIN) || isSkewed(bytes, BYTES_MIN);
+        return isSkewed(events, EVENTS_MIN, factor) || isSkewed(bytes, BYTES_MIN, factor);
     }
 
-    private static boolean isSkewed(long[] loads, long loadMin) {
+    private static boolean isSkewed(long[] loads, long loadMin, int factor) {
         long largest = 0;
         long total = 0;
         for (long load : loads) {
             largest = Math.max(largest, load);
             total += load;
         }
-        return largest >= loadMin && largest * (loads.length - 1) > SKEW_FACTOR * (total - largest);
+        return largest >= loadMin && largest * (loads.length - 1) > factor * (total - largest);
     }
 }

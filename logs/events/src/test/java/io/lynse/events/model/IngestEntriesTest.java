@@ -46,7 +46,11 @@ class IngestEntriesTest {
 
     private static IngestEntries request(List<IngestPart> parts, IdempotencyKey key) {
         return new IngestEntries(
-                new Ingest(parts, 1, key, 42, false), 42, 1 << 20, true, StreamLimit.ORIGINAL);
+                new Ingest(parts, 1, key, 42, false, false, IngestRouting.fixed(12)),
+                42,
+                1 << 20,
+                true,
+                StreamLimit.ORIGINAL);
     }
 
     private static AppendEvents decode(BulkMessage entry) {
@@ -91,7 +95,14 @@ class IngestEntriesTest {
     void aGeneratedKeyIsNotClaimed() {
         assertThat(
                         new IngestEntries(
-                                        new Ingest(PARTS, 1, KEY, 0, false),
+                                        new Ingest(
+                                                PARTS,
+                                                1,
+                                                KEY,
+                                                0,
+                                                false,
+                                                false,
+                                                IngestRouting.fixed(12)),
                                         42,
                                         1,
                                         true,
@@ -181,7 +192,11 @@ class IngestEntriesTest {
         var parts = List.of(new IngestPart(0, 0, List.of(events("a", 2, true)), IdKind.GIVEN));
         var request =
                 new IngestEntries(
-                        new Ingest(parts, 1, KEY, 0, false), 0, 1, supported, StreamLimit.ORIGINAL);
+                        new Ingest(parts, 1, KEY, 0, false, false, IngestRouting.fixed(12)),
+                        0,
+                        1,
+                        supported,
+                        StreamLimit.ORIGINAL);
         var sent = new ArrayList<Object>();
 
         request.appendInOrder(

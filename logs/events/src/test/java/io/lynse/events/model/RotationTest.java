@@ -2,6 +2,7 @@ package io.lynse.events.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.request.IdempotencyKey;
 
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,9 @@ class RotationTest {
                                 new IdempotencyKey("key-" + n),
                                 0,
                                 false,
-                                rotatable))
-                .mapToInt(ingest -> Rotation.of(ingest, GROUPS))
+                                rotatable,
+                                IngestRouting.fixed(GROUPS)))
+                .mapToInt(ingest -> Rotation.of(ingest, ingest.routing()))
                 .toArray();
     }
 
@@ -59,14 +61,35 @@ class RotationTest {
                 IntStream.range(0, counts.length)
                         .mapToObj(shard -> part(shard, counts[shard], 1, 0))
                         .toList();
-        assertThat(Rotation.isSkewed(parts, counts.length)).isEqualTo(skewed);
+        assertThat(Rotation.spreads(parts, IngestRouting.fixed(counts.length))).isEqualTo(skewed);
     }
 
     @Test
     void fewLargeEventsAndSeveralPartsCountToo() {
-        assertThat(Rotation.isSkewed(List.of(part(0, 1, Rotation.BYTES_MIN, 0)), 2)).isTrue();
-        assertThat(Rotation.isSkewed(List.of(part(0, 1, Rotation.BYTES_MIN - 1, 0)), 2)).isFalse();
-        assertThat(Rotation.isSkewed(List.of(part(0, 25, 1, 0), part(0, 25, 1, 0)), 2)).isTrue();
+        assertThat(
+                        Rotation.spreads(
+                                List.of(part(0, 1, Rotation.BYTES_MIN, 0)), IngestRouting.fixed(2)))
+                .isTrue();
+        assertThat(
+                        Rotation.spreads(
+                                List.of(part(0, 1, Rotation.BYTES_MIN - 1, 0)),
+                                IngestRouting.fixed(2)))
+                .isFalse();
+        assertThat(
+                        Rotation.spreads(
+                                List.of(part(0, 25, 1, 0), part(0, 25, 1, 0)),
+                                IngestRouting.fixed(2)))
+                .isTrue();
+    }
+
+    @Test
+    void anEvenRequestLeavesItsHomeGroupsOnceTheClusterHasGrown() {
+        List<IngestPart> even = List.of(part(0, 50, 1, 0), part(1, 50, 1, 0), part(2, 50, 1, 0));
+        var grown = new IngestRouting(GroupCounts.growingFrom(3).grownTo(4, 0), 4, Long.MIN_VALUE);
+
+        assertThat(Rotation.spreads(even, grown)).isTrue();
+        assertThat(Rotation.spreads(even, grown.withGroups(3))).isFalse();
+        assertThat(Rotation.spreads(List.of(part(0, 49, 1, 0)), grown)).isFalse();
     }
 
     @Test

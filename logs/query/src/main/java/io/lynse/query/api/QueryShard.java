@@ -3,13 +3,31 @@ package io.lynse.query.api;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.ReadContext;
 
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * One shard group, as the query engine calls it. The engine encodes the requests and the responses,
  * so transports only carry bytes.
  */
 public interface QueryShard {
+    /**
+     * Passes the shards to a blocking round of calls, and then those that have appeared meanwhile.
+     * The first shard rejects a coordinator whose metadata lacks a shard with events. Once it has
+     * responded, the coordinator's list is therefore complete.
+     *
+     * @param current returns the shards. A later list can have more shards at its end.
+     */
+    static void inRounds(Supplier<List<QueryShard>> current, Consumer<List<QueryShard>> round) {
+        int called = 0;
+        for (List<QueryShard> all = current.get(); called < all.size(); all = current.get()) {
+            round.accept(all.subList(called, all.size()));
+            called = all.size();
+        }
+    }
+
     /** Returns the name for error messages. */
     String name();
 

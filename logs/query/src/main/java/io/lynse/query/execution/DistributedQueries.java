@@ -70,7 +70,8 @@ public final class DistributedQueries implements LogQueries {
     }
 
     /**
-     * @param shards returns the current shard groups, whose names must be unique and stable
+     * @param shards returns the current shard groups, whose names must be unique and stable. A new
+     *     group is at the end of the list.
      * @param memoryBytesMax the memory for the shard responses, groups and rows of all running
      *     queries
      */
@@ -168,13 +169,13 @@ public final class DistributedQueries implements LogQueries {
         }
     }
 
-    private List<QueryShard> shardsOfQuery() {
+    private Supplier<List<QueryShard>> shardsOfQuery() {
         return shardsOfQuery(visibleStreams.get());
     }
 
-    private List<QueryShard> shardsOfQuery(NamePatterns streams) {
+    private Supplier<List<QueryShard>> shardsOfQuery(NamePatterns streams) {
         From from = readFrom.get();
-        return scopedShards(streams).get().stream().map(shard -> shard.forQuery(from)).toList();
+        return new QueryShards(scopedShards(streams), shard -> shard.forQuery(from));
     }
 
     private Supplier<List<QueryShard>> visibleShards() {
@@ -238,11 +239,11 @@ public final class DistributedQueries implements LogQueries {
                     "Remove it. The available shard groups delete their events in any case.");
         }
         try (var budget = new QueryBudget(memory, deadline)) {
-            QueryRun run = newRun(query, visibleShards().get(), budget);
+            QueryRun run = newRun(query, visibleShards(), budget);
             ShardRequest.Scope scope =
                     QueryThreads.call(budget, () -> run.prepare(Subquery.MAIN).scope());
             if (target != null) target.requireDeletionSupport(deadline);
-            return new EventDeletion(scope, target, deadline).run(scopedShards(streams).get());
+            return new EventDeletion(scope, target, deadline).run(scopedShards(streams));
         }
     }
 
@@ -283,8 +284,8 @@ public final class DistributedQueries implements LogQueries {
             boolean writes,
             Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
-            List<QueryShard> current = writes ? visibleShards().get() : shardsOfQuery();
-            QueryRun run = newRun(query, current, budget);
+            Supplier<List<QueryShard>> shardsOfRun = writes ? visibleShards() : shardsOfQuery();
+            QueryRun run = newRun(query, shardsOfRun, budget);
             Consumer<String> reporter = streamReporter();
             return QueryThreads.call(
                     budget,
@@ -303,6 +304,7 @@ public final class DistributedQueries implements LogQueries {
                         QueryRun.Result result = run.run(main, window.end(), window::accept);
                         if (writes) run.writeLookups();
                         long total = Math.max(window.rows(), result.countedRows());
+                        List<QueryShard> current = shardsOfRun.get();
                         List<QueryShard> complete =
                                 run.failedShards().isEmpty() && run.skippedBlocks().isEmpty()
                                         ? current
@@ -333,7 +335,8 @@ public final class DistributedQueries implements LogQueries {
     }
 
     /** Must be called on the thread of the request, which determines the visible lookup tables. */
-    private QueryRun newRun(LogQuery query, List<QueryShard> current, QueryBudget budget) {
+    private QueryRun newRun(
+            LogQuery query, Supplier<List<QueryShard>> current, QueryBudget budget) {
         return new QueryRun(query, current, budget, lookups.get().orElse(null), embedder);
     }
 
@@ -354,7 +357,7 @@ public final class DistributedQueries implements LogQueries {
 
     @Override
     public List<ShardStreams> streams(Deadline deadline) {
-        var calls = new ShardCalls(visibleShards().get(), false, deadline);
+        var calls = new ShardCalls(visibleShards(), false, deadline);
         var streams = new HashMap<String, List<StreamSummary>>();
         calls.callAll(
                 new ShardRequest.Streams(),
@@ -370,7 +373,7 @@ public final class DistributedQueries implements LogQueries {
     /** Returns the blocks of the given streams on all shards, whichever streams are visible. */
     public List<BlockSummary> blocks(NamePatterns streams, Deadline deadline) {
         var blocks = new ArrayList<BlockSummary>();
-        new ShardCalls(scopedShards(streams).get(), false, deadline)
+        new ShardCalls(scopedShards(streams), false, deadline)
                 .callAll(
                         new ShardRequest.Blocks(),
                         (_, response) -> blocks.addAll(ShardResponse.readBlocks(response)));
@@ -380,7 +383,7 @@ public final class DistributedQueries implements LogQueries {
     /** Returns, for each shard and stream, the size of the blocks that a cutoff would drop. */
     public List<StreamSummary> expiring(long arrivedBeforeMillis, Deadline deadline) {
         var streams = new ArrayList<StreamSummary>();
-        new ShardCalls(visibleShards().get(), false, deadline)
+        new ShardCalls(visibleShards(), false, deadline)
                 .callAll(
                         new ShardRequest.Expiring(arrivedBeforeMillis),
                         (_, response) -> streams.addAll(ShardResponse.readStreams(response)));
@@ -391,7 +394,7 @@ public final class DistributedQueries implements LogQueries {
     public StoredFields fields(@Nullable String stream, Deadline deadline) {
         streamReporter().accept(stream == null ? "*" : stream);
         NamePatterns visible = visibleStreams.get();
-        List<QueryShard> scoped =
+        Supplier<List<QueryShard>> scoped =
                 shardsOfQuery(stream == null ? visible : visible.intersect(List.of(stream)));
         try (var budget = new QueryBudget(memory, deadline)) {
             return QueryThreads.call(budget, () -> FieldListing.run(scoped, budget));

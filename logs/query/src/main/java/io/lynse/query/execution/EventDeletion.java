@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /**
  * Runs one deletion on the coordinator. For each shard in parallel, it requests a page of matches
@@ -56,12 +57,16 @@ final class EventDeletion {
         this.deadline = deadline;
     }
 
-    DeletionOutcome run(List<QueryShard> shards) {
-        try (ExecutorService threads =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("lynse-delete").factory())) {
-            for (QueryShard shard : shards) threads.execute(() -> runGuarded(shard));
-        }
+    DeletionOutcome run(Supplier<List<QueryShard>> shards) {
+        QueryShard.inRounds(
+                shards,
+                round -> {
+                    try (ExecutorService threads =
+                            Executors.newThreadPerTaskExecutor(
+                                    Thread.ofVirtual().name("lynse-delete").factory())) {
+                        for (QueryShard shard : round) threads.execute(() -> runGuarded(shard));
+                    }
+                });
         return outcome();
     }
 
@@ -111,7 +116,7 @@ final class EventDeletion {
     /** Returns null if the shard has no streams. */
     private DeletionScan.@Nullable Page find(QueryShard shard, DeletionScan.Cursor cursor) {
         var pages = new ArrayList<DeletionScan.Page>();
-        new ShardCalls(List.of(shard), false, deadline)
+        new ShardCalls(() -> List.of(shard), false, deadline)
                 .callAll(
                         new ShardRequest.FindDeletion(scope, target == null, cursor),
                         (_, response) -> pages.add(DeletionScan.Page.read(response)));

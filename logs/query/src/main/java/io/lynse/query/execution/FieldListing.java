@@ -9,6 +9,7 @@ import io.lynse.query.budget.QueryBudget;
 
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Lists the stored fields in bounded memory. If there are too many names, the first request only
@@ -17,12 +18,8 @@ import java.util.function.LongConsumer;
 final class FieldListing {
     private FieldListing() {}
 
-    static LogQueries.StoredFields run(List<QueryShard> shards, QueryBudget budget) {
-        var calls =
-                new ShardCalls(
-                        shards.stream().<QueryShard>map(CompatibleShard::new).toList(),
-                        false,
-                        budget);
+    static LogQueries.StoredFields run(Supplier<List<QueryShard>> shards, QueryBudget budget) {
+        var calls = new ShardCalls(new QueryShards(shards, CompatibleShard::new), false, budget);
         FieldCounts counts = count(calls, List.of(), budget);
         // A table that has evicted a name, here or on a shard, still exceeds this limit.
         boolean truncated = counts.size() > LogQueries.FIELD_NAMES_MAX;

@@ -165,7 +165,7 @@ final class LiveTail implements TailSession {
     @Override
     public void catchUp(RowSink sink, Deadline deadline) {
         try (var budget = new QueryBudget(memory, deadline)) {
-            var calls = new ShardCalls(shards.get(), false, budget);
+            var calls = new ShardCalls(shards, false, budget);
             deliver(
                     QueryThreads.call(budget, () -> readStored(calls, budget)).iterator(),
                     () -> deadline,

@@ -214,13 +214,10 @@ final class MergedGroups implements GroupSource {
             var read = new Read(page);
             current = read;
             Map<String, Long> known = lastSequences;
-            List<QueryShard> shards =
-                    calls.shards().stream()
-                            .filter(shard -> known == null || known.containsKey(shard.name()))
-                            .filter(shard -> !calls.failedShards().contains(shard.name()))
-                            .toList();
             calls.callEach(
-                    shards,
+                    shard ->
+                            (known == null || known.containsKey(shard.name()))
+                                    && !calls.failedShards().contains(shard.name()),
                     shard ->
                             new ShardRequest.Groups(
                                     range,

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Runs the pipelines of one query on the coordinator, within one budget. Not thread-safe. */
 final class QueryRun {
@@ -55,7 +56,7 @@ final class QueryRun {
     private static final int LARGE_RESULT_DIVISOR = 8;
 
     private final LogQuery query;
-    private final List<QueryShard> shards;
+    private final Supplier<List<QueryShard>> shards;
     private final QueryBudget budget;
     private final LookupSession lookups;
     private final Embedder embedder;
@@ -70,7 +71,7 @@ final class QueryRun {
 
     QueryRun(
             LogQuery query,
-            List<QueryShard> shards,
+            Supplier<List<QueryShard>> shards,
             QueryBudget budget,
             @Nullable LookupTables tables,
             Embedder embedder) {

@@ -102,7 +102,7 @@ final class ResultHints {
                 .forEach(each -> explainDropped(each.getKey(), each.getValue()));
         if (isBlank && !shards.isEmpty() && pipeline.readsStreams()) {
             Deadline soon = deadline.atMost(TIMEOUT);
-            var calls = new ShardCalls(shards, false, soon);
+            var calls = new ShardCalls(() -> shards, false, soon);
             try (var budget = new QueryBudget(memory, soon)) {
                 explainStreams(calls, scanned);
                 explainFields(calls, budget, hasReadEveryChunk(total));
@@ -183,7 +183,7 @@ final class ResultHints {
             return Optional.empty();
         String subject = query.main().readsDefaultSource() ? "The query" : "A subquery";
         try {
-            var calls = new ShardCalls(shards.get(), false, Deadline.after(TIMEOUT));
+            var calls = new ShardCalls(shards, false, Deadline.after(TIMEOUT));
             return defaultStream(subject, streamNames(calls));
         } catch (RuntimeException failure) {
             return Optional.of(defaultStream(subject, ".", "The other streams cannot be listed."));

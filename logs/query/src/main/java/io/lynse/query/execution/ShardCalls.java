@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +41,8 @@ final class ShardCalls {
     /** Retries end this long before the deadline, so that the error is that of the store. */
     private static final long RETRY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final List<QueryShard> shards;
+    private final Supplier<List<QueryShard>> current;
+    private List<QueryShard> shards;
     private final boolean allowPartial;
     private final QueryBudget budget;
     private final Deadline deadline;
@@ -57,17 +60,22 @@ final class ShardCalls {
     private record EncodedRequest(byte[] bytes, long minTimeNanos) {}
 
     /** Creates calls for small responses, which must succeed while queries use all memory. */
-    ShardCalls(List<QueryShard> shards, boolean allowPartial, Deadline deadline) {
-        this(shards, allowPartial, new QueryBudget(MemoryBudget.unlimited(), deadline));
+    ShardCalls(Supplier<List<QueryShard>> current, boolean allowPartial, Deadline deadline) {
+        this(current, allowPartial, new QueryBudget(MemoryBudget.unlimited(), deadline));
     }
 
-    ShardCalls(List<QueryShard> shards, boolean allowPartial, QueryBudget budget) {
-        this.shards = shards;
+    /**
+     * @param current returns the shards. A later list can have more shards at its end.
+     */
+    ShardCalls(Supplier<List<QueryShard>> current, boolean allowPartial, QueryBudget budget) {
+        this.current = current;
+        this.shards = current.get();
         this.allowPartial = allowPartial;
         this.budget = budget;
         deadline = budget.deadline();
     }
 
+    /** Returns the shards of the last round, or the initial ones. */
     List<QueryShard> shards() {
         return shards;
     }
@@ -99,7 +107,7 @@ final class ShardCalls {
      */
     void callAll(ShardRequest request, BiConsumer<QueryShard, ValueInput> consumer) {
         EncodedRequest encoded = encode(request, Set.of());
-        call(shards, _ -> encoded, _ -> {}, consumer);
+        callCurrent(_ -> true, _ -> encoded, _ -> {}, consumer);
     }
 
     /**
@@ -108,13 +116,13 @@ final class ShardCalls {
      * @param unsupported is thrown if a shard of an older release does not know the request
      */
     void callEach(
-            List<QueryShard> targets,
+            Predicate<QueryShard> isTarget,
             Function<QueryShard, ShardRequest> requests,
             QueryException unsupported,
             BiConsumer<QueryShard, ValueInput> consumer) {
         awaitLastRound();
-        call(
-                targets,
+        callCurrent(
+                isTarget,
                 shard -> encode(requests.apply(shard), blocksSkippedBy(shard)),
                 reply -> {
                     if (reply.failure instanceof LynseException cause
@@ -122,6 +130,16 @@ final class ShardCalls {
                         throw unsupported;
                 },
                 consumer);
+    }
+
+    private void callCurrent(
+            Predicate<QueryShard> isTarget,
+            Function<QueryShard, EncodedRequest> requests,
+            Consumer<Reply> check,
+            BiConsumer<QueryShard, ValueInput> consumer) {
+        QueryShard.inRounds(
+                () -> shards = current.get(),
+                round -> call(round.stream().filter(isTarget).toList(), requests, check, consumer));
     }
 
     private void call(

@@ -38,7 +38,7 @@ final class ClusterProblems {
     /** Returns the problems of all shard groups, group by group, and then those of uploads. */
     static List<Problem> of(ClusterImage image, ClusterHealth health) {
         var problems = new ArrayList<Problem>();
-        for (ShardGroupImage group : image.groups().values()) {
+        for (ShardGroupImage group : image.openGroups()) {
             problems.addAll(new ClusterProblems(group, image.durability(), health).find());
         }
         problems.addAll(ClusterUploads.problems(image, health));

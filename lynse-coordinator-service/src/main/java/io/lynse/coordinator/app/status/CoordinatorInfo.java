@@ -76,7 +76,7 @@ public final class CoordinatorInfo implements ServiceInfo {
                                     "reason",
                                     "the cluster is being restored from the object store")));
         }
-        return authority.image().groups().keySet().stream()
+        return authority.image().openGroupIds().stream()
                 .filter(group -> health.group(group).isEmpty())
                 .findFirst()
                 .map(group ->

@@ -161,7 +161,7 @@ public final class HostClient {
                 HostWire.roles(report.getRolesList()),
                 report.getZone(),
                 report.getClusterId(),
-                report.getGroups(),
+                report.getGroupsFollowNodes() ? 0 : report.getGroups(),
                 report.getReplicationFactor(),
                 report.getVersion(),
                 report.getAcceptsRareAnnouncements(),

@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * @param nodeId the id of the host's data directory
  * @param clusterId the host's cluster, or empty if it has not joined one
- * @param groups the configured number of shard groups
+ * @param groups the configured number of shard groups, or 0 if the groups follow the nodes
  * @param version the host's software version
  * @param acceptsRareAnnouncements whether the host's coordinator counts poll responses as
  *     heartbeats

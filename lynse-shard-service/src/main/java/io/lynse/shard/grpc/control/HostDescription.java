@@ -12,6 +12,7 @@ import java.util.Set;
 /**
  * What a host reports about itself.
  *
+ * @param groups the configured number of shard groups, or 0 if the groups follow the nodes
  * @param members the names of the members that are running
  * @param cpuLoad the share of the available processors that the process uses, from 0 to 1
  * @param settingsReport the encoded report of the host's coordinator, or empty before it has

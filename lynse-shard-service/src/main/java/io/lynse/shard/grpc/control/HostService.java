@@ -20,6 +20,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.HostWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.request.Deadline;
 import io.lynse.shard.grpc.MemberRouter;
 import io.lynse.shard.grpc.transport.Deadlines;
@@ -136,7 +137,8 @@ public final class HostService extends HostGrpc.HostImplBase {
                 .setZone(self.zone())
                 .setMachine(owner.machine())
                 .setClusterId(clusterId.get().orElse(""))
-                .setGroups(self.groups())
+                .setGroups(self.groups() == 0 ? GroupCounts.FIXED_DEFAULT : self.groups())
+                .setGroupsFollowNodes(self.groups() == 0)
                 .setReplicationFactor(self.replicationFactor())
                 .setVersion(self.version())
                 .setAcceptsRareAnnouncements(true)

@@ -25,6 +25,11 @@ public final class EqualCluster implements AutoCloseable {
     public static final Map<String, String> REPLACEMENT_WAITS =
             Map.of("LYNSE_REPLACE_AFTER", "15s", "LYNSE_REPLACE_STOPPED_AFTER", "15s");
 
+    /**
+     * A number of groups that leaves {@code cluster.groups} unset, so the groups follow the nodes.
+     */
+    public static final int GROWING = 0;
+
     private final Path directory;
     private final int groups;
     private final Map<String, String> environment;
@@ -117,7 +122,7 @@ public final class EqualCluster implements AutoCloseable {
                   roles: [%s]
                   seeds: [%s]
                   grpc_port: %d
-                  groups: %d
+                  %s
                 """
                         .formatted(
                                 address.host(),
@@ -127,7 +132,7 @@ public final class EqualCluster implements AutoCloseable {
                                 roles,
                                 seedList,
                                 clusterPort(address.port()),
-                                groups));
+                                groups == GROWING ? "" : "groups: " + groups));
         nodes.add(node);
         return node;
     }

@@ -177,6 +177,11 @@ final class SimPlacementLoop {
                     propose(new Command.RetireReplica(group, uri, version));
             case PlacementAction.RaiseMinActiveMembers(int minimum) ->
                     propose(new Command.SetMinActiveMembers(minimum));
+            case PlacementAction.PlaceGroup(var group, String host, long version) ->
+                    propose(new Command.PlaceGroup(group, host, version));
+            case PlacementAction.OpenGroups(int count) -> propose(new Command.OpenGroups(count, 0));
+            case PlacementAction.ConfirmGroups(int count) ->
+                    propose(new Command.ConfirmGroups(count));
             case PlacementAction.MovePrimary(var id, String uri) -> {
                 ShardGroupImage group = coordinator.image().group(id);
                 group.activeMembers().stream()

@@ -170,6 +170,10 @@ final class ModelCluster {
                     propose(new Command.RetireReplica(group, uri, version));
             case PlacementAction.RaiseMinActiveMembers(int minimum) ->
                     propose(new Command.SetMinActiveMembers(minimum));
+            case PlacementAction.PlaceGroup _,
+                    PlacementAction.OpenGroups _,
+                    PlacementAction.ConfirmGroups _ ->
+                    throw new IllegalStateException("the simulated groups are fixed: " + action);
             case PlacementAction.MovePrimary(var groupId, String uri) -> {
                 ShardGroupImage group = image.group(groupId);
                 group.activeMembers().stream()
