@@ -7,7 +7,8 @@ ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip
 attachments-cluster.zip, event-ids.zip, log-settings.zip, changes-node.zip, changes-cluster.zip, lifecycle-node.zip,
 lifecycle-cluster.zip, indexes.zip, options.zip, logql-rules.zip, loki-pushes.zip, multivectors-node.zip,
 multivectors-cluster.zip, resharding.zip, loads.zip, removals.zip, erasures.zip, finalized-cluster.zip,
-many-collections.zip, block-summaries.zip, many-streams.zip or long-slices.zip. The default is all of them.
+many-collections.zip, block-summaries.zip, many-streams.zip, long-slices.zip or growing-groups.zip.
+The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -1002,8 +1003,9 @@ def make_loki_pushes(servers: Servers, archive: Path) -> None:
     write_archive(servers.folder, archive, {"events": total, "exchanges": queries, "push": push_of(0, total)})
 
 
-def write_single_node_cluster(folder: Path, groups: int) -> None:
+def write_single_node_cluster(folder: Path, groups: int | None) -> None:
     port = EQUAL_NODE_PORTS["node-1"]
+    fixed_groups = "" if groups is None else f"  groups: {groups}\n"
     (folder / "node-1.yaml").write_text(f"""\
 listen: "{HOST}:{port}"
 data_dir: "node-1"
@@ -1012,8 +1014,7 @@ cluster:
   roles: [meta, ingest, query]
   seeds: ["{HOST}:{port + CLUSTER_PORT_OFFSET}"]
   grpc_port: {port + CLUSTER_PORT_OFFSET}
-  groups: {groups}
-""")
+{fixed_groups}""")
 
 
 def make_log_settings(servers: Servers, archive: Path) -> None:
@@ -1832,6 +1833,39 @@ def make_long_slices(servers: Servers, archive: Path) -> None:
     servers.stop()
     start(release)
     push(range(long_from + 1, long_from + 86_400_000, 1_800_000))
+    finish_pushes(servers, archive, port, pushes)
+
+
+def make_growing_groups(servers: Servers, archive: Path) -> None:
+    """One equal node that has added shard groups twice, with Loki entries on both sides of each start."""
+    port = EQUAL_NODE_PORTS["node-1"]
+    pushes: list[Json] = []
+
+    def start() -> None:
+        servers.launch(port, "server", "--config", "node-1.yaml", "--retention", "36500d")
+        servers.await_ready()
+        wait_until("the node leads", lambda: call(port, "/create_database", {"database_name": DATABASE}))
+
+    def grow_and_push(groups: int) -> None:
+        call(port, "/required_collection",
+             {"database_name": DATABASE, "collection_name": f"shards-{groups}", "dim": 2, "shards": groups})
+        from_millis = call(port, "/cluster_info")["topology"]["growth"]["steps"][-1]["from_millis"]
+        values = [[f"{millis}000000", f"line at {millis}"] for millis in range(from_millis - 2, from_millis + 2)]
+        pushes.append({"streams": [{"stream": {"index": "app", "node": f"node-{number}"}, "values": values}
+                                   for number in range(8)]})
+        send(port, "/loki/api/v1/push", pushes[-1])
+
+    write_single_node_cluster(servers.folder, groups=None)
+    start()
+    grow_and_push(2)
+    servers.stop()
+    start()
+    grow_and_push(3)
+    finish_pushes(servers, archive, port, pushes)
+
+
+def finish_pushes(servers: Servers, archive: Path, port: int, pushes: list[Json]) -> None:
+    """Checks that the node has every pushed entry once, kills the node, and writes the archive."""
     query = urllib.parse.urlencode({"q": "from app | stats count", "from": "2020-01-01T00:00:00Z",
                                     "to": "2200-01-01T00:00:00Z"})
     path = f"/api/v1/query?{query}"
@@ -1856,7 +1890,7 @@ def main() -> None:
               "removals.zip": make_removals, "erasures.zip": make_erasures,
               "finalized-cluster.zip": make_finalized_cluster, "many-collections.zip": make_many_collections,
               "block-summaries.zip": make_block_summaries, "many-streams.zip": make_many_streams,
-              "long-slices.zip": make_long_slices}
+              "long-slices.zip": make_long_slices, "growing-groups.zip": make_growing_groups}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -263,7 +263,8 @@ public final class MonitorScheduler implements AutoCloseable {
             }
             return;
         }
-        if (!status.hasPrimary()) return;
+        // A forming group may have too few members to accept the entries.
+        if (!status.hasPrimary() || context.authority().image().isForming(group)) return;
         // An alarm stays set until the running attempt and any backoff have ended.
         if (!reconciling.add(group)) return;
         boolean justFailed = isRecent(failures.get(group), status.epoch(), RECONCILE_BACKOFF);

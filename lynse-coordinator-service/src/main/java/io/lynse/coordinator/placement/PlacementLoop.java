@@ -13,6 +13,7 @@ import io.lynse.coordinator.placement.PlacementAction.PlaceGroup;
 import io.lynse.coordinator.placement.PlacementAction.RaiseMinActiveMembers;
 import io.lynse.coordinator.placement.PlacementAction.Retire;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.model.request.Deadline;
@@ -103,7 +104,7 @@ public final class PlacementLoop implements AutoCloseable {
             try {
                 execute(action, Deadline.after(ACTION_TIMEOUT));
             } catch (LynseException failure) {
-                if (!isLeader()) return;
+                if (!isLeader() || isSuperseded(action, failure)) return;
                 backoffs.put(action, Deadline.after(RETRY_BACKOFF));
                 log.atWarn()
                         .addKeyValue("action", action)
@@ -112,6 +113,12 @@ public final class PlacementLoop implements AutoCloseable {
             }
             if (freshUntil.passed() || !isLeader()) return;
         }
+    }
+
+    /** A group's version also changes when one of its new members starts or catches up. */
+    private boolean isSuperseded(PlacementAction action, LynseException failure) {
+        return failure.error() instanceof LynseError.Conflict
+                && !PlacementPolicy.decide(monitor.view()).contains(action);
     }
 
     private boolean isLeader() {

@@ -142,14 +142,15 @@ public record PlacementView(
 
     /**
      * Returns whether a member is being filled in addition to a group's established members, for a
-     * move or for a higher replication factor.
+     * move or for a higher replication factor, or belongs to a forming group.
      */
     public boolean isPlannedFill(PlacedMember member) {
         ShardGroupImage group = image.group(member.group());
         return !member.inSync()
                 && isAvailable(member.host())
                 && !hasFailed(member)
-                && oldestFirst(group).indexOf(member) >= reachedFactor(group);
+                && (image.isForming(group.id())
+                        || oldestFirst(group).indexOf(member) >= reachedFactor(group));
     }
 
     /** Returns the {@link #reachedFactors} of the next view. */

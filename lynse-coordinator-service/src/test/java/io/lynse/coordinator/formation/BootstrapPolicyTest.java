@@ -17,6 +17,8 @@ import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.control.HostStatus;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.model.logs.GroupCounts;
+import io.lynse.model.version.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -382,12 +384,32 @@ class BootstrapPolicyTest {
                         group -> assertThat(group.primary().uri()).startsWith("grpc://d:9400/"));
     }
 
+    @Test
+    void groupsFollowTheNodesOnlyIfEverySeedAllowsIt() {
+        int current = FormatLevel.GROWING_GROUPS.number();
+        FakeSeed a = host("a").groups(0);
+        FakeSeed b = host("b").groups(0);
+        ClusterConfig unset = configOf(decide(a, a, b, host("c").groups(0).roles(META)));
+        // A seed of an older release reports twelve groups.
+        ClusterConfig mixed = configOf(decide(a, a, b, host("c").groups(12)));
+
+        assertThat(unset.firstImage("one", current).groupCounts())
+                .isEqualTo(GroupCounts.growingFrom(2));
+        assertThat(unset.firstImage("one", current - 1).groupCounts())
+                .isEqualTo(GroupCounts.fixed(12));
+        assertThat(mixed.firstImage("one", current).groupCounts()).isEqualTo(GroupCounts.fixed(12));
+    }
+
+    private static ClusterConfig configOf(BootstrapDecision decision) {
+        return ClusterConfig.of(((Start) decision).layout());
+    }
+
     private static FakeSeed metaOnly() {
         return host("a").seeds("a").roles(META);
     }
 
     private static ClusterImage firstImage(BootstrapDecision decision) {
-        return ClusterConfig.of(((Start) decision).layout()).firstImage("one");
+        return configOf(decision).firstImage("one");
     }
 
     private static BootstrapDecision decide(FakeSeed self, FakeSeed... responding) {

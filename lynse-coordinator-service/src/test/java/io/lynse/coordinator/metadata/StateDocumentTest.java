@@ -12,6 +12,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.Generation;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
@@ -36,6 +37,7 @@ import io.lynse.model.collection.CollectionSpec;
 import io.lynse.model.collection.PropertyChange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.logs.LogSettings;
 import io.lynse.model.logs.RetentionRule;
@@ -92,6 +94,14 @@ class StateDocumentTest {
     void topologyRoundTrips() {
         assertThat(StateDocument.image(new ConfigValue("", compact(EQUAL_NODES))))
                 .isEqualTo(EQUAL_NODES);
+    }
+
+    @Test
+    void growthRoundTrips() {
+        var growth = new Growth(GroupCounts.growingFrom(1).grownTo(2, 1_800_000_000_000L), 1, 12);
+        ClusterImage image = EQUAL_NODES.apply(new MetadataRecord.GrowthChanged(growth));
+
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
     }
 
     @Test

@@ -30,7 +30,7 @@ Collections:
         dim: {type: integer, minimum: 0, maximum: 16384, default: 0, example: 2, description: "If 0, the first write sets the dimension."}
         dtypes~: ElementType
         description~: string|null
-        shards~: {type: integer, nullable: true, minimum: 1, example: 1, description: "The number of shard groups of a new collection, at most the number of groups. A standalone node has one."}
+        shards~: {type: integer, nullable: true, minimum: 1, example: 1, description: "The number of shard groups of a new collection, at most the number of groups, or 12 in a cluster that adds groups. A standalone node has one."}
         auto_compact~: {type: boolean, nullable: true, example: false, description: "Turns the automatic removal of deleted rows on or off, also for an existing collection."}
         language~: {type: string, nullable: true, description: "The language for stemming and stop words, such as english. An empty string removes this option, and each of the next three."}
         embed_field~: {type: string, nullable: true, description: "The text field from which the server computes vectors."}

@@ -8,8 +8,10 @@ import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestPart;
 import io.lynse.events.model.IngestReport;
 import io.lynse.events.model.LogEvent;
+import io.lynse.events.model.Rotation;
 import io.lynse.http.TestServer;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
 import io.lynse.query.api.QueryShard;
@@ -56,6 +58,10 @@ public final class IngestFixture implements FakeLogBackend, AutoCloseable {
     /** Whether each request was allowed to rotate. */
     final List<Boolean> rotatable = new CopyOnWriteArrayList<>();
 
+    /** Each request's key and the groups of its parts. */
+    final List<String> attempts = new CopyOnWriteArrayList<>();
+
+    public volatile GroupCounts groupCounts = GroupCounts.fixed(3);
     volatile boolean maySpread = true;
     public volatile LabelRouting labelRouting = LabelRouting.ALWAYS;
 
@@ -71,6 +77,8 @@ public final class IngestFixture implements FakeLogBackend, AutoCloseable {
         parts.clear();
         digests.clear();
         rotatable.clear();
+        attempts.clear();
+        groupCounts = GroupCounts.fixed(3);
         failure = null;
         labelRouting = LabelRouting.ALWAYS;
         maySpread = true;
@@ -94,6 +102,11 @@ public final class IngestFixture implements FakeLogBackend, AutoCloseable {
     }
 
     @Override
+    public GroupCounts groupCounts() {
+        return groupCounts;
+    }
+
+    @Override
     public LabelRouting labelRouting() {
         return labelRouting;
     }
@@ -113,6 +126,12 @@ public final class IngestFixture implements FakeLogBackend, AutoCloseable {
         LynseError error = failure;
         if (error != null) throw new LynseException(error);
         rotatable.add(ingest.rotatable());
+        int rotation = Rotation.of(ingest, ingest.routing());
+        attempts.add(
+                ingest.key().text()
+                        + ingest.parts().stream()
+                                .map(part -> ingest.routing().groupOf(part, rotation))
+                                .toList());
         if (outcomeUnknown) {
             var report = new IngestReport(ingest);
             report.failRemaining(ingest.parts(), new LynseError.OutcomeUnknown("no response"));

@@ -5,7 +5,9 @@ import static io.lynse.http.TestServer.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.events.model.Rotation;
 import io.lynse.ingest.IngestLimits;
+import io.lynse.model.logs.GroupCounts;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.junit.jupiter.api.AutoClose;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +74,47 @@ class IngestRoutesIT {
 
             assertThat(LOGS.rotatable).containsExactly(first, first, !first);
         }
+    }
+
+    @Test
+    void aRetryWithoutAKeyReachesTheSameGroupsAfterTheClusterHasGrown() {
+        for (int request = 0; request < 20; request++) {
+            LOGS.reset();
+            String body = ("host=web-" + request + "\n").repeat(Rotation.EVENTS_MIN);
+            LOGS.groupCounts = GroupCounts.growingFrom(3);
+            LOGS.outcomeUnknown = true;
+            LOGS.post(RAW, body);
+            LOGS.groupCounts = LOGS.groupCounts.grownTo(5, 0);
+            LOGS.outcomeUnknown = false;
+            LOGS.post(RAW, body);
+
+            assertThat(LOGS.attempts).hasSize(2).containsOnly(LOGS.attempts.getFirst());
+        }
+    }
+
+    @Test
+    void aContinuedLogKeepsItsPartsAndUsesTheAddedGroups() {
+        String body = "2026-01-02T03:04:05Z host=web-1\n".repeat(Rotation.EVENTS_MIN);
+        GroupCounts three = GroupCounts.growingFrom(3);
+        LOGS.groupCounts = three.grownTo(5, 0);
+        String context = LOGS.post(RAW, body).headers().firstValue(CONTEXT).orElseThrow();
+        var groups = new HashSet<String>();
+        for (int request = 0; request < 5; request++) {
+            String later = body.replace(":05Z", ":1" + request + "Z");
+            LOGS.reset();
+            LOGS.groupCounts = three;
+            LOGS.post(RAW, later, CONTEXT, context);
+            LOGS.groupCounts = three.grownTo(5, 0);
+            context =
+                    LOGS.post(RAW, later, CONTEXT, context)
+                            .headers()
+                            .firstValue(CONTEXT)
+                            .orElseThrow();
+
+            assertThat(LOGS.parts).hasSize(2).containsOnly(LOGS.parts.getFirst());
+            groups.add(LOGS.attempts.getLast().replaceFirst(".*\\[", ""));
+        }
+        assertThat(groups).hasSize(5);
     }
 
     @Test

@@ -74,8 +74,8 @@ public enum HealthCode {
     /// Wait for the automatic placement.
     REPLICA_MISSING,
 
-    /// Equal nodes copy replicas for a move or a higher replication factor. This does not affect
-    /// the status, but `status --wait` waits for the replicas of a higher factor.
+    /// Equal nodes copy replicas for a move, a higher replication factor or a new shard group. This
+    /// does not affect the status, but `status --wait` waits unless the copy is a move.
     ///
     /// None.
     REPLICA_COPYING,

@@ -31,10 +31,13 @@ class StreamDropsTest {
         final Set<String> dropped = ConcurrentHashMap.newKeySet();
         String down = "";
         boolean outdated;
+        boolean grows;
 
         @Override
         public List<QueryShard> shards() {
-            return List.of(new UnreadableShard("g0"), new UnreadableShard("g1"));
+            return grows && dropped.isEmpty()
+                    ? List.of(new UnreadableShard("g0"))
+                    : List.of(new UnreadableShard("g0"), new UnreadableShard("g1"));
         }
 
         @Override
@@ -64,6 +67,13 @@ class StreamDropsTest {
         assertThat(groups.dropped).containsExactly("g1");
 
         groups.down = "";
+        drops.drop("app", deadline);
+        assertThat(groups.dropped).containsExactlyInAnyOrder("g0", "g1");
+    }
+
+    @Test
+    void aGroupThatTheCoordinatorDiscoversDuringTheDropIsIncluded() {
+        groups.grows = true;
         drops.drop("app", deadline);
         assertThat(groups.dropped).containsExactlyInAnyOrder("g0", "g1");
     }

@@ -29,7 +29,6 @@ final class FullCluster implements AutoCloseable {
 
     private static final String CHART_MEMORY = "-Xmx1536m -XX:MaxDirectMemorySize=2g";
     private static final int SEEDS = 3;
-    private static final int GROUPS = 12;
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     /** Matches the log lines of faults that the cluster repairs before a client can detect them. */
@@ -42,7 +41,7 @@ final class FullCluster implements AutoCloseable {
 
     FullCluster(String name, int nodes, String javaOptions) throws IOException {
         Path directory = Repository.freshDirectory(name);
-        cluster = new EqualCluster(directory, SEEDS, GROUPS, Map.of());
+        cluster = new EqualCluster(directory, SEEDS, EqualCluster.GROWING, Map.of());
         while (cluster.nodes().size() < nodes) cluster.addNode();
         for (int port : FreePorts.find(nodes)) {
             cluster.withEnvironment(

@@ -109,6 +109,9 @@ record Fixture(Path root, JsonNode expected) {
     /** The format versions that have a cluster with the start of the long time slices. */
     static final List<String> LONG_SLICE_VERSIONS = List.of("v22");
 
+    /** The format versions that have a cluster with added shard groups and larger id windows. */
+    static final List<String> GROWING_GROUP_VERSIONS = List.of("v25");
+
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;

@@ -51,7 +51,16 @@ class ReleasedFinalizedClusterIT {
     @FieldSource("io.lynse.tests.released.Fixture#LONG_SLICE_VERSIONS")
     void retriesFromBothSidesOfTheStartOfLongSlicesAreRecognized(String version)
             throws IOException {
-        Fixture fixture = unpackInPlace(version, "long-slices.zip");
+        assertRetriesAreRecognized(unpackInPlace(version, "long-slices.zip"));
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#GROWING_GROUP_VERSIONS")
+    void retriesFromBothSidesOfEachAddedGroupAreRecognized(String version) throws IOException {
+        assertRetriesAreRecognized(unpackInPlace(version, "growing-groups.zip"));
+    }
+
+    private void assertRetriesAreRecognized(Fixture fixture) throws IOException {
         // The node must read the start from Raft.
         Files.delete(tempDir.resolve(CACHE));
 

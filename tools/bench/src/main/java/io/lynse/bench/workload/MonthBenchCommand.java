@@ -43,7 +43,7 @@ public final class MonthBenchCommand extends WorkloadCommand {
 
     private static final int BLOCKS_OF_ONE_NODE = 8;
 
-    /** Each of the 12 shard groups of a cluster has its own blocks. */
+    /** Each shard group of a cluster has its own blocks. */
     private static final int BLOCKS_OF_A_CLUSTER = 50;
 
     /** The margin seals the last block, although each block ends with a whole push. */

@@ -53,7 +53,7 @@ class EachLayoutE2E {
 
     @Test
     void equalNodesKeepTheirWritesWithoutANode() throws IOException {
-        try (var cluster = new EqualCluster("smoke-equal-nodes", 3, 2)) {
+        try (var cluster = new EqualCluster("smoke-equal-nodes", 3, EqualCluster.GROWING)) {
             cluster.start();
             createAndWrite(cluster.node(0).api());
 
