@@ -102,6 +102,11 @@ public final class IngestFixture implements FakeLogBackend, AutoCloseable {
     }
 
     @Override
+    public boolean allNodesRotate() {
+        return groupCounts.grows();
+    }
+
+    @Override
     public GroupCounts groupCounts() {
         return groupCounts;
     }
