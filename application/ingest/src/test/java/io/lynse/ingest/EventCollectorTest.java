@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.extract.EpochTimes;
 import io.lynse.events.model.EventId;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
@@ -74,7 +75,14 @@ class EventCollectorTest {
 
         @Override
         public IngestReport ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
-            var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, true, StreamLimit.RAISED);
+            var entries =
+                    new IngestEntries(
+                            ingest,
+                            0,
+                            Long.MAX_VALUE,
+                            true,
+                            StreamLimit.RAISED,
+                            IdWindowSize.ORIGINAL);
             entries.appendInOrder(
                     ingest.parts(), (_, _) -> new SkippedEvents(duplicates, new BitSet()));
             return entries.report();

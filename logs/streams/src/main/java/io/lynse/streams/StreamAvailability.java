@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -16,8 +17,8 @@ import java.util.function.Consumer;
  *
  * <p>The streams are <em>suspended</em> when the memtables are full and cannot be flushed because
  * of a {@link Shortage}. They keep their state, skip later appends, and replay those when the
- * shortage ends. They <em>fail</em> when the manifest is corrupt or a write fails for another
- * reason. That lasts until a restart or a rebuild.
+ * shortage ends. They <em>fail</em> when the manifest or a mapped id file is corrupt, or a write
+ * fails for another reason. That lasts until a restart or a rebuild.
  */
 final class StreamAvailability {
     private static final Logger log = LoggerFactory.getLogger(StreamAvailability.class);
@@ -46,6 +47,11 @@ final class StreamAvailability {
                                 + remedy,
                         cause);
         log.atError().setCause(cause).log("log streams unavailable");
+    }
+
+    /** Returns the first failure, which must exist. */
+    CollectionUnavailableException failure() {
+        return Objects.requireNonNull(failure);
     }
 
     /** Suspends the streams, which contain every entry up to the given one. */

@@ -228,6 +228,7 @@ final class StreamCommits implements DatasetFiles {
         Revision previous = last;
         assert previous == null || next.follows(previous) : "a commit lacks committed entries";
         last = next;
+        table.onCommitted(next.commit.manifest());
         if (rewriting) rewriteManifest = false;
         if (previous != null) previous.commit.close();
     }

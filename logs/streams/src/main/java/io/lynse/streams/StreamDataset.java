@@ -28,6 +28,7 @@ import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.NamedBatch;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.block.StreamView;
+import io.lynse.streams.commit.CorruptIdsException;
 import io.lynse.streams.commit.StreamCommit;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
@@ -316,6 +317,15 @@ public final class StreamDataset implements Dataset, EventSource {
 
     @Override
     public ApplyResult.Result apply(Lsn lsn, Operation operation) {
+        try {
+            return applyEntry(lsn, operation);
+        } catch (CorruptIdsException corrupt) {
+            fail(corrupt);
+            throw availability.failure();
+        }
+    }
+
+    private ApplyResult.Result applyEntry(Lsn lsn, Operation operation) {
         // The settings are in the catalog, so the manifest's LSN does not cover them.
         if (operation instanceof StreamOperation.RecordSettings(LogSettings settings))
             logSettings = settings;
@@ -387,7 +397,8 @@ public final class StreamDataset implements Dataset, EventSource {
                         append.arrivalMillis(),
                         append.blockBytesMax(),
                         append.batches(),
-                        append.idKind());
+                        append.idKind(),
+                        append.idWindow());
         flusher.onAppended(appended.blocks());
         long events = append.events() - appended.skipped().repeated().cardinality();
         counters.appendedEvents().add(events);
@@ -576,8 +587,13 @@ public final class StreamDataset implements Dataset, EventSource {
             public @Nullable StateChecksum compute() {
                 // A replica without streams must agree with a build that does not support them.
                 if (view.lastSequence() == 0) return StateChecksum.of(Map.of());
-                RowChecksum checksum = view.checksum();
-                return checksum == null ? null : StateChecksum.of(Map.of(ID, checksum));
+                try {
+                    RowChecksum checksum = view.checksum();
+                    return checksum == null ? null : StateChecksum.of(Map.of(ID, checksum));
+                } catch (CorruptIdsException corrupt) {
+                    fail(corrupt);
+                    return null;
+                }
             }
 
             @Override

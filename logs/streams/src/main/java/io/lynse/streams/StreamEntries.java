@@ -10,6 +10,7 @@ import io.lynse.error.LynseException;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventId;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.Names;
@@ -61,6 +62,7 @@ public final class StreamEntries {
                         || type == EntryType.APPEND_DISTINCT_EVENTS_VALUE
                         || type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE
                         || type == EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE
+                        || type == EntryType.APPEND_EVENTS_WITH_ID_WINDOW_VALUE
                         || type == EntryType.EXPIRE_BLOCKS_VALUE
                         || type == EntryType.DROP_STREAM_VALUE
                         || type == EntryType.APPLY_RETENTION_VALUE
@@ -89,7 +91,8 @@ public final class StreamEntries {
                         EntryType.APPEND_EVENTS_WITH_IDS_VALUE,
                         EntryType.APPEND_DISTINCT_EVENTS_VALUE,
                         EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE,
-                        EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE ->
+                        EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE,
+                        EntryType.APPEND_EVENTS_WITH_ID_WINDOW_VALUE ->
                         append(AppendEvents.parseFrom(in), type);
                 case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
                 case EntryType.DROP_STREAM_VALUE -> drop(DropStream.parseFrom(in));
@@ -111,7 +114,9 @@ public final class StreamEntries {
 
     private static DecodedEntry append(AppendEvents message, int type) {
         boolean withIds = type != EntryType.APPEND_EVENTS_VALUE;
-        boolean withLabelSets = type == EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE;
+        boolean withIdWindow = type == EntryType.APPEND_EVENTS_WITH_ID_WINDOW_VALUE;
+        boolean withLabelSets =
+                withIdWindow || type == EntryType.APPEND_EVENTS_WITH_LABEL_SETS_VALUE;
         boolean withLimit = withLabelSets || type == EntryType.APPEND_EVENTS_WITH_LIMIT_VALUE;
         boolean contentIds =
                 withLimit
@@ -142,6 +147,9 @@ public final class StreamEntries {
                         message.getBlockBytesMax(),
                         batches,
                         contentIds ? IdKind.CONTENT : IdKind.GIVEN,
+                        withIdWindow
+                                ? new IdWindowSize(message.getIdsMax())
+                                : IdWindowSize.ORIGINAL,
                         withLimit
                                 ? new StreamLimit(message.getStreamsMax())
                                 : StreamLimit.ORIGINAL),

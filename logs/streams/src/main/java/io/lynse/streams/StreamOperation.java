@@ -2,6 +2,7 @@ package io.lynse.streams;
 
 import io.lynse.error.LynseError;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.collection.CollectionId;
@@ -28,12 +29,14 @@ public sealed interface StreamOperation extends Operation {
      * @param arrivalMillis when the request arrived, in Unix time
      * @param blockBytesMax the raw bytes at which a block is sealed
      * @param idKind the kind of the ids, if the batches have any
+     * @param idWindow the size that the window of that kind has at least afterwards
      */
     record Append(
             long arrivalMillis,
             long blockBytesMax,
             List<NamedBatch> batches,
             IdKind idKind,
+            IdWindowSize idWindow,
             StreamLimit limit)
             implements StreamOperation {
         public Append {

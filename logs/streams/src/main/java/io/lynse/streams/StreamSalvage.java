@@ -85,7 +85,7 @@ public final class StreamSalvage {
                 if (!blocks.isEmpty()) streams.add(new ListedStream(stream.name(), blocks));
             }
             if (losses.isEmpty()) return List.of();
-            discardedIds |= manifest.contentIds().records().hasRemaining();
+            discardedIds |= !manifest.contentIds().records().isEmpty();
             // The commit is not closed, because that would delete its files.
             StreamCommit.prepare(
                             directory,

@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.events.model.ContentHasher;
 import io.lynse.events.model.EventId;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.streams.block.IdWindow;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 
@@ -28,13 +28,17 @@ class ContentIdsIT {
 
     /** Appends one event for each id in a range, and returns the number of stored events. */
     static long append(TestStreams streams, EntryType type, int from, int to) {
+        return append(streams, type, TestStreams.entry(1000, Long.MAX_VALUE), from, to);
+    }
+
+    static long append(
+            TestStreams streams, EntryType type, AppendEvents.Builder header, int from, int to) {
         var hasher = new ContentHasher();
         var ids = ByteBuffer.allocate((to - from) * EventId.BYTES);
         for (int id = from; id < to; id++)
             hasher.put(id).finish().write(ids, (id - from) * EventId.BYTES);
         AppendEvents entry =
-                TestStreams.entry(1000, Long.MAX_VALUE)
-                        .addStreams(
+                header.addStreams(
                                 TestStreams.batch("main", Collections.nCopies(to - from, "a"))
                                         .toBuilder()
                                         .setIds(ByteString.copyFrom(ids)))
@@ -48,7 +52,7 @@ class ContentIdsIT {
     void contentIdsDoNotDisplaceGivenIds() {
         try (var streams = new TestStreams(directory, TestStreams.LARGE)) {
             assertThat(append(streams, GIVEN, 0, 2)).isEqualTo(2);
-            for (int from = 0; from < IdWindow.IDS_MAX; from += 20_000)
+            for (int from = 0; from < IdWindowSize.ORIGINAL.idsMax(); from += 20_000)
                 assertThat(append(streams, CONTENT, from, from + 20_000)).isEqualTo(20_000);
             assertThat(append(streams, CONTENT, 0, 2)).isZero();
 

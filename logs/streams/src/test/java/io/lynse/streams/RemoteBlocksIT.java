@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.StateChecksum;
@@ -237,7 +238,8 @@ class RemoteBlocksIT {
                                     1,
                                     1,
                                     List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
-                                    IdKind.GIVEN)
+                                    IdKind.GIVEN,
+                                    IdWindowSize.ORIGINAL)
                             .blocks()
                             .getFirst();
 

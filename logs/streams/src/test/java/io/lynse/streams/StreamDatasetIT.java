@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.StreamLimit;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.request.Deadline;
@@ -136,7 +137,8 @@ class StreamDatasetIT {
                     1,
                     Long.MAX_VALUE,
                     List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
-                    IdKind.GIVEN);
+                    IdKind.GIVEN,
+                    IdWindowSize.ORIGINAL);
             try (EventView view = table.view()) {
                 assertThat(view.chunks("main", 0, 9, lsn - 1).size()).isOne();
             }
@@ -221,7 +223,8 @@ class StreamDatasetIT {
                     1,
                     1,
                     List.of(new NamedBatch("main", batch, ByteBuffer.allocate(0))),
-                    IdKind.GIVEN);
+                    IdKind.GIVEN,
+                    IdWindowSize.ORIGINAL);
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 
             table.expire(new Lsn(3), _ -> false, 0, Set.of());

@@ -13,6 +13,7 @@ import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
@@ -231,7 +232,8 @@ public final class ClusterLogBackend
                         sendsIds,
                         gate.allowsImplicitEntries(FormatLevel.TENANTS, partsByGroup.keySet())
                                 ? StreamLimit.RAISED
-                                : StreamLimit.ORIGINAL);
+                                : StreamLimit.ORIGINAL,
+                        IdWindowSize.ORIGINAL);
         entries.report().setRotation(rotation);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);

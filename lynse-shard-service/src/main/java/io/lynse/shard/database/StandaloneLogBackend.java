@@ -4,6 +4,7 @@ import io.lynse.backend.LogBackend;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestReport;
@@ -100,7 +101,8 @@ public final class StandaloneLogBackend
                         ingest.digest(),
                         ingest.blockBytesMax(blockBytesMax, shard.streams().logSettings(), 1),
                         allowsIds(ingest),
-                        StreamLimit.atLevel(membership.finalizedLevel()));
+                        StreamLimit.atLevel(membership.finalizedLevel()),
+                        IdWindowSize.ORIGINAL);
         try {
             request.appendInOrder(
                     ingest.parts(), (type, entry) -> append(type, entry, memory, deadline));

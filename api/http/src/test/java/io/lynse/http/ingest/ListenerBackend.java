@@ -2,6 +2,7 @@ package io.lynse.http.ingest;
 
 import io.lynse.config.settings.LogApiSettings;
 import io.lynse.error.LynseError;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.Ingest;
 import io.lynse.events.model.IngestEntries;
 import io.lynse.events.model.IngestPart;
@@ -79,7 +80,14 @@ public final class ListenerBackend implements FakeLogBackend {
                         .mapToLong(stream -> stream.batch().remaining())
                         .sum();
         batchBytesMax = Math.max(batchBytesMax, bytes);
-        var entries = new IngestEntries(ingest, 0, Long.MAX_VALUE, false, StreamLimit.RAISED);
+        var entries =
+                new IngestEntries(
+                        ingest,
+                        0,
+                        Long.MAX_VALUE,
+                        false,
+                        StreamLimit.RAISED,
+                        IdWindowSize.ORIGINAL);
         for (IngestPart part : ingest.parts()) {
             String writeId = ingest.key() + "/" + part.shard() + "/" + part.number();
             if (!unacknowledged.remove(writeId))

@@ -43,6 +43,7 @@ public final class IngestEntries {
     private final long blockBytesMax;
     private final boolean sendsIds;
     private final StreamLimit limit;
+    private final IdWindowSize idWindow;
     private final long digest;
     private final IngestReport report;
 
@@ -53,17 +54,20 @@ public final class IngestEntries {
      * @param blockBytesMax the raw bytes at which a stream's block is sealed
      * @param sendsIds whether the groups support ids; if not, the events are stored without them
      * @param limit {@link StreamLimit#ORIGINAL}, unless the groups support entries with a limit
+     * @param idWindow {@link IdWindowSize#ORIGINAL}, unless the groups support entries with a size
      */
     public IngestEntries(
             Ingest ingest,
             long requestDigest,
             long blockBytesMax,
             boolean sendsIds,
-            StreamLimit limit) {
+            StreamLimit limit,
+            IdWindowSize idWindow) {
         this.ingest = ingest;
         this.blockBytesMax = blockBytesMax;
         this.sendsIds = sendsIds;
         this.limit = limit;
+        this.idWindow = idWindow;
         digest = ingest.hasClientKey() ? digest(requestDigest, ingest.parts()) : 0;
         report = new IngestReport(ingest);
     }
@@ -140,7 +144,12 @@ public final class IngestEntries {
         return part.hasLabelSets() || !limit.equals(StreamLimit.ORIGINAL);
     }
 
+    private boolean carriesIdWindow(boolean withIds) {
+        return withIds && !idWindow.equals(IdWindowSize.ORIGINAL);
+    }
+
     private EntryType entryType(IngestPart part, boolean withIds) {
+        if (carriesIdWindow(withIds)) return EntryType.APPEND_EVENTS_WITH_ID_WINDOW;
         if (part.hasLabelSets()) return EntryType.APPEND_EVENTS_WITH_LABEL_SETS;
         if (carriesLimit(part)) return EntryType.APPEND_EVENTS_WITH_LIMIT;
         return withIds ? part.idKind().entryType() : EntryType.APPEND_EVENTS;
@@ -155,7 +164,8 @@ public final class IngestEntries {
                         .setRequestDigest(digest)
                         .setArrivalMillis(ingest.arrivalMillis())
                         .setBlockBytesMax(blockBytesMax);
-        if (carriesLimit(part)) {
+        if (carriesIdWindow(withIds)) entry.setIdsMax(idWindow.idsMax());
+        if (carriesLimit(part) || carriesIdWindow(withIds)) {
             entry.setStreamsMax(limit.streamsMax())
                     .setContentIds(withIds && part.idKind() == IdKind.CONTENT);
         }

@@ -46,7 +46,12 @@ class IngestEntriesTest {
 
     private static IngestEntries request(List<IngestPart> parts, IdempotencyKey key) {
         return new IngestEntries(
-                new Ingest(parts, 1, key, 42, false), 42, 1 << 20, true, StreamLimit.ORIGINAL);
+                new Ingest(parts, 1, key, 42, false),
+                42,
+                1 << 20,
+                true,
+                StreamLimit.ORIGINAL,
+                IdWindowSize.ORIGINAL);
     }
 
     private static AppendEvents decode(BulkMessage entry) {
@@ -95,7 +100,8 @@ class IngestEntriesTest {
                                         42,
                                         1,
                                         true,
-                                        StreamLimit.ORIGINAL)
+                                        StreamLimit.ORIGINAL,
+                                        IdWindowSize.ORIGINAL)
                                 .claim())
                 .isEmpty();
     }
@@ -175,13 +181,55 @@ class IngestEntriesTest {
         }
     }
 
+    @Test
+    void onlyEntriesWithIdsCarryALargerWindow() {
+        var parts =
+                List.of(
+                        new IngestPart(0, 0, List.of(events("a", 2, true)), IdKind.CONTENT),
+                        new IngestPart(0, 1, List.of(events("a", 2, false)), IdKind.GIVEN));
+        var sent = new ArrayList<List<Object>>();
+
+        new IngestEntries(
+                        new Ingest(parts, 1, KEY, 0, false),
+                        0,
+                        1,
+                        true,
+                        StreamLimit.RAISED,
+                        IdWindowSize.forGroups(3))
+                .appendInOrder(
+                        parts,
+                        (type, message) -> {
+                            AppendEvents entry = decode(message);
+                            sent.add(List.of(type, entry.getIdsMax(), entry.getContentIds()));
+                            return SkippedEvents.NONE;
+                        });
+
+        assertThat(sent)
+                .containsExactly(
+                        List.of(EntryType.APPEND_EVENTS_WITH_ID_WINDOW, 800_000, true),
+                        List.of(EntryType.APPEND_EVENTS_WITH_LIMIT, 0, false));
+    }
+
+    @Test
+    void theWindowsOfAllGroupsCoverTheSameNumberOfIds() {
+        assertThat(IdWindowSize.forGroups(1).idsMax()).isEqualTo(2_400_000);
+        assertThat(IdWindowSize.forGroups(7).idsMax()).isEqualTo(342_858);
+        assertThat(IdWindowSize.forGroups(12)).isEqualTo(IdWindowSize.ORIGINAL);
+        assertThat(IdWindowSize.forGroups(50)).isEqualTo(IdWindowSize.ORIGINAL);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void idsAreSentOnlyToGroupsThatSupportThem(boolean supported) {
         var parts = List.of(new IngestPart(0, 0, List.of(events("a", 2, true)), IdKind.GIVEN));
         var request =
                 new IngestEntries(
-                        new Ingest(parts, 1, KEY, 0, false), 0, 1, supported, StreamLimit.ORIGINAL);
+                        new Ingest(parts, 1, KEY, 0, false),
+                        0,
+                        1,
+                        supported,
+                        StreamLimit.ORIGINAL,
+                        IdWindowSize.ORIGINAL);
         var sent = new ArrayList<Object>();
 
         request.appendInOrder(

@@ -1,76 +1,83 @@
 package io.lynse.streams.block;
 
+import static io.lynse.streams.commit.IdRecords.RECORD_BYTES;
+
 import io.lynse.events.model.EventId;
 import io.lynse.memory.MemoryAccount;
 import io.lynse.memory.MemoryPool;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.logs.SkippedEvents;
-import io.lynse.streams.commit.SavedIds;
+import io.lynse.streams.commit.CorruptIdsException;
+import io.lynse.streams.commit.IdRecords;
+import io.lynse.streams.commit.IdRun;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The ids of the most recent events that had one, in the order of the log. The content depends only
  * on the log, so all members skip the same events. Not thread-safe.
  *
- * <p>A record is an {@link EventId} and its arrival time, in Unix seconds as an unsigned int.
- * Records are only appended to the buffer, so a view shares it without a copy. When the buffer is
- * full, the records in the window move to a new one, and the hash table is rebuilt. The table
- * therefore needs no deletion.
+ * <p>Records are only appended, so a view shares them without a copy. New records are on the heap.
+ * A window that an entry has enlarged replaces them by the mapped files of each commit, and then
+ * keeps only its index on the heap. A window of the original size keeps its records, so it can
+ * replace a corrupt file. After a {@link CorruptIdsException}, a window must not be changed again.
  *
  * <p>A record does not identify its stream. Dropping a stream therefore appends an {@link
  * EventId#dropMarker}, and the stream's ids before that record no longer count. The marker has the
  * arrival time 0, so it leaves the window together with the record before it.
  */
-public final class IdWindow {
-    /** It is not configurable, because all members must use the same value. */
-    public static final int IDS_MAX = 200_000;
+final class IdWindow {
+    private static final int INDEX_CAPACITY_MIN = 1024;
 
-    private static final int RECORD_BYTES = SavedIds.RECORD_BYTES;
+    /** The state after the last complete change. The next four fields can be ahead of it. */
+    private IdRecords published;
 
-    private static final int SPARE_RECORDS_MIN = 64;
+    private List<IdRun> runs;
+    private long first;
+    private long end;
+    private int idsMax;
 
-    private final int idsMax;
-    private ByteBuffer records;
-    private int first;
-    private int end;
-
-    /** Open addressing. A slot has the index of a record plus 1, or 0 if it is free. */
-    private int[] slots = {};
+    /** Null until a search needs it. It is built again when the window outgrows it. */
+    private @Nullable IdHashIndex index;
 
     /** Null until the window has had an id. Most streams have none. */
     private @Nullable MemoryAccount memory;
 
-    /** Restores the result of {@link #records}. The buffer is shared, and is not modified. */
-    IdWindow(ByteBuffer saved, int idsMax) {
-        this.idsMax = idsMax;
-        records = saved.slice();
-        end = records.capacity() / RECORD_BYTES;
-        rebuildSlots();
+    /** Restores the records of a manifest. They are shared, and are not modified. */
+    IdWindow(IdRecords saved) {
+        published = saved;
+        runs = saved.runs();
+        first = saved.first();
+        end = saved.end();
+        idsMax = saved.idsMax();
+        reportMemory();
     }
 
-    /** Returns the records in the window, oldest first. Later changes do not affect the result. */
-    ByteBuffer records() {
-        return records.slice(first * RECORD_BYTES, (end - first) * RECORD_BYTES).asReadOnlyBuffer();
+    /** Returns the records in the window. Later changes do not affect the result. */
+    IdRecords records() {
+        return published;
     }
 
     /**
      * Adds the ids of an entry.
      *
+     * @param idsMaxOfEntry enlarges the window, unless it is already as large
      * @return the events whose id was already in the window, numbered across the batches
      */
-    SkippedEvents add(List<NamedBatch> batches, long arrivalMillis) {
+    SkippedEvents add(List<NamedBatch> batches, long arrivalMillis, int idsMaxOfEntry) {
+        idsMax = Math.max(idsMax, idsMaxOfEntry);
         var skipped = new SkippedEvents(new BitSet(), new BitSet());
         int start = 0;
         for (NamedBatch each : batches) {
             for (int i = 0; i < each.ids().capacity() / EventId.BYTES; i++) {
                 EventId id = EventId.read(each.ids(), i * EventId.BYTES);
                 if (id.equals(EventId.NONE)) continue;
-                int earlier = find(id);
+                long earlier = find(id);
                 if (earlier < 0 || earlier < find(EventId.dropMarker(each.stream()))) {
                     append(id, arrivalMillis);
                 } else {
@@ -81,6 +88,7 @@ public final class IdWindow {
             }
             start += each.batch().count();
         }
+        publish();
         return skipped;
     }
 
@@ -89,13 +97,25 @@ public final class IdWindow {
      * any.
      */
     boolean expire(long beforeMillis) {
-        int before = first;
-        while (first < end
-                && 1000
-                                * Integer.toUnsignedLong(
-                                        records.getInt(first * RECORD_BYTES + EventId.BYTES))
-                        < beforeMillis) first++;
-        return first > before;
+        long before = first;
+        for (ByteBuffer records : published.buffers()) {
+            int expired = countExpired(records, beforeMillis);
+            first += expired;
+            if (expired * RECORD_BYTES < records.remaining()) break;
+        }
+        if (first == before) return false;
+        if (index != null && end - first < index.capacity() / 4) index = null;
+        publish();
+        reportMemory();
+        return true;
+    }
+
+    private static int countExpired(ByteBuffer records, long beforeMillis) {
+        int at = 0;
+        while (at < records.remaining()
+                && 1000 * Integer.toUnsignedLong(records.getInt(at + EventId.BYTES)) < beforeMillis)
+            at += RECORD_BYTES;
+        return at / RECORD_BYTES;
     }
 
     /** Returns whether the window has had an id since the replica was opened. */
@@ -107,60 +127,76 @@ public final class IdWindow {
     boolean invalidate(String stream) {
         if (first == end) return false;
         append(EventId.dropMarker(stream), 0);
+        publish();
         return true;
     }
 
-    /** Returns the index of the newest record of an id, or -1 if the window has none. */
-    private int find(EventId id) {
-        for (int slot = firstSlot(id); slots[slot] != 0; slot = nextSlot(slot)) {
-            int index = slots[slot] - 1;
-            if (index >= first && idAt(index).hasSameIdAs(id)) return index;
+    /** Frees the heap of the records that a commit of this window has in mapped files. */
+    void onCommitted(IdRecords saved) {
+        published = published.withFiles(saved.mappedRuns());
+        runs = published.runs();
+        reportMemory();
+    }
+
+    /** Returns the heap that the records and the index hold. */
+    long heapBytes() {
+        return runs.stream().mapToLong(IdRun::heapBytes).sum()
+                + (index == null ? 0 : index.heapBytes());
+    }
+
+    private IdRecords current() {
+        return new IdRecords(runs, first, end, idsMax);
+    }
+
+    private void publish() {
+        published = current().trim();
+        runs = published.runs();
+    }
+
+    /** Returns the position of the newest record of an id, or -1 if the window has none. */
+    private long find(EventId id) {
+        IdHashIndex built = index == null ? buildIndex() : index;
+        return built.find(id, first, position -> idAt(position).hasSameIdAs(id));
+    }
+
+    private IdHashIndex buildIndex() {
+        int capacity = (int) Math.min(idsMax, Math.max(INDEX_CAPACITY_MIN, 2 * (end - first)));
+        var built = new IdHashIndex(capacity, first);
+        for (ByteBuffer records : current().buffers()) {
+            for (int at = 0; at < records.remaining(); at += RECORD_BYTES)
+                built.add(EventId.read(records, at));
         }
-        return -1;
+        index = built;
+        reportMemory();
+        return built;
     }
 
     private void append(EventId id, long arrivalMillis) {
-        if (end * RECORD_BYTES == records.capacity()) reallocate();
-        id.write(records, end * RECORD_BYTES);
-        records.putInt(end * RECORD_BYTES + EventId.BYTES, (int) (arrivalMillis / 1000));
-        insert(end++);
-        first = Math.max(first, end - idsMax);
+        IdRun.OnHeap run = runWithRoom();
+        int offset = (int) (end - run.start()) * RECORD_BYTES;
+        id.write(run.records(), offset);
+        run.records().putInt(offset + EventId.BYTES, (int) (arrivalMillis / 1000));
+        first = Math.max(first, ++end - idsMax);
+        if (index != null && end - first <= index.capacity()) index.add(id);
+        else index = null;
     }
 
-    private void reallocate() {
-        int count = end - first;
-        int capacity = count + Math.max(SPARE_RECORDS_MIN, count / 4);
-        records = ByteBuffer.allocate(capacity * RECORD_BYTES).put(records()).clear();
-        first = 0;
-        end = count;
-        rebuildSlots();
+    private IdRun.OnHeap runWithRoom() {
+        if (!runs.isEmpty() && runs.getLast() instanceof IdRun.OnHeap last && end < last.end())
+            return last;
+        var added = IdRun.OnHeap.allocate(end);
+        runs = List.copyOf(Stream.concat(runs.stream(), Stream.of(added)).toList());
+        reportMemory();
+        return added;
     }
 
-    /** At most half of the slots are used when the buffer is full. */
-    private void rebuildSlots() {
-        slots = new int[2 * (records.capacity() / RECORD_BYTES) + 1];
-        for (int index = first; index < end; index++) insert(index);
-        if (records.capacity() == 0) return;
+    private void reportMemory() {
+        if (memory == null && runs.isEmpty()) return;
         if (memory == null) memory = MemoryPool.ofThisProcess().open(MemoryUse.EVENT_IDS);
-        memory.set(records.capacity() + (long) Integer.BYTES * slots.length);
+        memory.set(heapBytes());
     }
 
-    private void insert(int index) {
-        EventId id = idAt(index);
-        int slot = firstSlot(id);
-        while (slots[slot] != 0 && !idAt(slots[slot] - 1).hasSameIdAs(id)) slot = nextSlot(slot);
-        slots[slot] = index + 1;
-    }
-
-    private EventId idAt(int index) {
-        return EventId.read(records, index * RECORD_BYTES);
-    }
-
-    private int firstSlot(EventId id) {
-        return Math.floorMod(id.low(), slots.length);
-    }
-
-    private int nextSlot(int slot) {
-        return slot + 1 == slots.length ? 0 : slot + 1;
+    private EventId idAt(long position) {
+        return EventId.read(current().read(position), 0);
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.streams.block;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.IdKind;
+import io.lynse.events.model.IdWindowSize;
 import io.lynse.events.model.LogEvent;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.logs.SkippedEvents;
@@ -11,6 +12,7 @@ import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.EventView;
 import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.streams.commit.IdRecords;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
 import io.lynse.streams.remote.SegmentCache;
@@ -20,7 +22,6 @@ import io.lynse.streams.summary.SummaryObject;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -77,14 +78,9 @@ public final class StreamTable implements AutoCloseable {
         this.cache = cache;
         changed = manifest == null ? Lsn.NONE : manifest.lsn();
         erasure = manifest == null ? Lsn.NONE : manifest.erasureLsn();
-        ids =
-                new IdWindow(
-                        manifest == null ? ByteBuffer.allocate(0) : manifest.eventIds().records(),
-                        IdWindow.IDS_MAX);
+        ids = new IdWindow(manifest == null ? IdRecords.EMPTY : manifest.eventIds().records());
         contentIds =
-                new IdWindow(
-                        manifest == null ? ByteBuffer.allocate(0) : manifest.contentIds().records(),
-                        IdWindow.IDS_MAX);
+                new IdWindow(manifest == null ? IdRecords.EMPTY : manifest.contentIds().records());
         if (manifest == null) return;
         logLayout = manifest.logLayout();
         blockSummaries = manifest.blockSummaries();
@@ -124,6 +120,13 @@ public final class StreamTable implements AutoCloseable {
         return contentIds.wasUsed();
     }
 
+    /** Frees the heap of the ids that a commit of this table has in mapped files. */
+    public synchronized void onCommitted(StreamManifest manifest) {
+        if (closed) return;
+        ids.onCommitted(manifest.eventIds().records());
+        contentIds.onCommitted(manifest.contentIds().records());
+    }
+
     /** Returns the number of streams. Takes no lock, because a probe must not wait for an entry. */
     public int streamCount() {
         return streams.size();
@@ -161,11 +164,15 @@ public final class StreamTable implements AutoCloseable {
             long arrivalMillis,
             long blockBytesMax,
             List<NamedBatch> batches,
-            IdKind idKind) {
+            IdKind idKind,
+            IdWindowSize idWindow) {
         requireOpen();
+        // Only a finalized cluster sends another size.
+        if (!idWindow.equals(IdWindowSize.ORIGINAL)) enableBlockSummaries();
         sealBlocksOpenSince(arrivalMillis - BLOCK_AGE_MILLIS_MAX);
         SkippedEvents skipped =
-                (idKind == IdKind.CONTENT ? contentIds : ids).add(batches, arrivalMillis);
+                (idKind == IdKind.CONTENT ? contentIds : ids)
+                        .add(batches, arrivalMillis, idWindow.idsMax());
         var appended = new ArrayList<EventBlock>();
         int start = 0;
         for (NamedBatch each : batches) {
@@ -256,9 +263,10 @@ public final class StreamTable implements AutoCloseable {
             Lsn lsn, Predicate<EventBlock> isExpired, long idsBeforeMillis, Set<Long> toSeal) {
         List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
         synchronized (this) {
-            expired = removeBlocks(expired);
+            requireOpen();
             boolean droppedIds = ids.expire(idsBeforeMillis);
             droppedIds |= contentIds.expire(idsBeforeMillis);
+            expired = removeBlocks(expired);
             boolean droppedStreams = removeEmptyStreams(lsn);
             List<EventBlock> open =
                     blocks(BlockTotals::hasOpenBlocks).stream()

@@ -13,6 +13,8 @@ import io.lynse.query.source.EventView;
 import io.lynse.query.source.LostBlock;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
+import io.lynse.streams.commit.CorruptIdsException;
+import io.lynse.streams.commit.IdRecords;
 import io.lynse.streams.remote.RemoteSegment;
 import io.lynse.streams.segment.ChunkEvents;
 import io.lynse.streams.segment.DeletedEvents;
@@ -45,8 +47,8 @@ public final class StreamView implements EventView {
     private static final int DELETED_RECORDS_MAX = 1000;
 
     private final StreamTree trees;
-    private final ByteBuffer eventIds;
-    private final ByteBuffer contentIds;
+    private final IdRecords eventIds;
+    private final IdRecords contentIds;
     private final Lsn changedLsn;
     private final Lsn erasureLsn;
     private final long lastSequence;
@@ -57,8 +59,8 @@ public final class StreamView implements EventView {
     StreamView(
             StreamTree trees,
             Runnable unpin,
-            ByteBuffer eventIds,
-            ByteBuffer contentIds,
+            IdRecords eventIds,
+            IdRecords contentIds,
             Lsn changedLsn,
             Lsn erasureLsn,
             long lastSequence,
@@ -87,13 +89,13 @@ public final class StreamView implements EventView {
     }
 
     /** Returns the records of the {@link IdWindow} of given ids. */
-    public ByteBuffer eventIds() {
-        return eventIds.duplicate();
+    public IdRecords eventIds() {
+        return eventIds;
     }
 
     /** Returns the records of the {@link IdWindow} of content ids. */
-    public ByteBuffer contentIds() {
-        return contentIds.duplicate();
+    public IdRecords contentIds() {
+        return contentIds;
     }
 
     /** See {@link StreamTable#changedLsn}. */
@@ -298,8 +300,10 @@ public final class StreamView implements EventView {
 
     /**
      * Returns a checksum of the stream names, the blocks, the events and their ids, which does not
-     * depend on flushes, merges and uploads. Reads no file. Returns null if a segment is known to
-     * be corrupt.
+     * depend on flushes, merges and uploads. Reads no segment. Returns null if a segment is known
+     * to be corrupt.
+     *
+     * @throws CorruptIdsException if a mapped id file is corrupt
      */
     public @Nullable RowChecksum checksum() {
         long events = 0;
@@ -319,8 +323,11 @@ public final class StreamView implements EventView {
         }
         // Without ids, the checksum must equal that of a build that does not support them.
         var ids = new CRC32C();
-        ids.update(eventIds());
-        ids.update(contentIds());
+        for (IdRecords window : List.of(eventIds, contentIds)) {
+            window.buffers().forEach(ids::update);
+            if (window.isResized())
+                ids.update(ByteBuffer.allocate(Integer.BYTES).putInt(window.idsMax()).array());
+        }
         return new RowChecksum(events, sum + ids.getValue());
     }
 

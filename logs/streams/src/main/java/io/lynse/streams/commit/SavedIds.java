@@ -1,36 +1,38 @@
 package io.lynse.streams.commit;
 
-import io.lynse.events.model.EventId;
+import static io.lynse.streams.commit.IdRecords.RECORD_BYTES;
+
 import io.lynse.model.Checksums;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * An id window in a commit. Its older records are in immutable files that consecutive commits
  * share, and the remaining ones, the tail, are in the manifest. A window changes only at its two
  * ends, so no file is ever rewritten.
  *
- * @param records the whole window, as {@code IdWindow} describes it, from position 0
+ * @param records the whole window
  * @param files the files with the first records, oldest first
  */
-public record SavedIds(ByteBuffer records, List<IdFile> files) {
-    public static final int RECORD_BYTES = EventId.BYTES + Integer.BYTES;
+public record SavedIds(IdRecords records, List<IdFile> files) {
     public static final String FILE_SUFFIX = ".ids";
-    public static final SavedIds EMPTY = new SavedIds(ByteBuffer.allocate(0), List.of());
+    public static final SavedIds EMPTY = new SavedIds(IdRecords.EMPTY, List.of());
 
-    /** Bounds the tail that each commit rewrites. A full window has at most 50 files. */
-    private static final int FILE_BYTES_MIN = 4096 * RECORD_BYTES;
+    /** Bounds the tail that each commit rewrites, and the number of files of a window. */
+    private static final int TAIL_RECORDS_MAX = 4095;
+
+    /** Bounds the space of the records that have left the window, which the oldest file keeps. */
+    private static final int FILE_RECORDS_MAX = 65_536;
 
     /**
      * A file that consists only of records.
@@ -44,50 +46,50 @@ public record SavedIds(ByteBuffer records, List<IdFile> files) {
         }
     }
 
-    /**
-     * Returns a later state of the window, with the files that still have a part of it. The
-     * contents are compared, so the result is correct for any records.
-     */
-    public SavedIds advanceTo(ByteBuffer later) {
-        if (!later.hasRemaining()) return EMPTY;
-        int end = liveBytes(files);
-        ByteBuffer oldest = later.slice(0, RECORD_BYTES);
-        int dropped = 0;
-        while (dropped < end && !records.slice(dropped, RECORD_BYTES).equals(oldest))
-            dropped += RECORD_BYTES;
-        int shared = end - dropped;
-        if (shared > later.remaining()
-                || !records.slice(dropped, shared).equals(later.slice(0, shared)))
-            return new SavedIds(later, List.of());
+    /** Returns a later state of the same window, with the files that still have a part of it. */
+    public SavedIds advanceTo(IdRecords later) {
+        assert later.first() >= records.first() && later.end() >= records.end()
+                : "the window has moved backwards";
+        long dropped = (later.first() - records.first()) * RECORD_BYTES;
         var kept = new ArrayList<IdFile>();
         for (IdFile file : files) {
             if (dropped < file.liveBytes)
-                kept.add(new IdFile(file.id, file.bytes, file.crc32, file.liveBytes - dropped));
+                kept.add(
+                        new IdFile(
+                                file.id, file.bytes, file.crc32, file.liveBytes - (int) dropped));
             dropped = Math.max(0, dropped - file.liveBytes);
         }
         return new SavedIds(later, kept);
     }
 
     /**
-     * Moves the tail to a new fsynced file if it is long enough.
+     * Moves the tail to new fsynced files if it is long enough.
      *
-     * @param retained receives the file's name, which the caller must release even after a failure
+     * @param retained receives the files' names, which the caller must release even after a failure
      */
     public SavedIds flushTail(StreamDirectory directory, List<String> retained) throws IOException {
-        ByteBuffer tail = tail();
-        if (tail.remaining() < FILE_BYTES_MIN) return this;
-        var bytes = new byte[tail.remaining()];
-        tail.get(bytes);
-        long id = ThreadLocalRandom.current().nextLong();
-        var file = new IdFile(id, bytes.length, Checksums.crc32(bytes), bytes.length);
-        directory.writeRetained(file.fileName(), bytes, retained);
-        return new SavedIds(records, Stream.concat(files.stream(), Stream.of(file)).toList());
+        IdRecords tail = tail();
+        if (tail.count() <= TAIL_RECORDS_MAX) return this;
+        var all = new ArrayList<>(files);
+        var mapped = new ArrayList<IdRun>();
+        for (long from = tail.first(); from < tail.end(); from += FILE_RECORDS_MAX) {
+            byte[] bytes =
+                    tail.slice(from, Math.min(tail.end(), from + FILE_RECORDS_MAX)).toBytes();
+            long id = ThreadLocalRandom.current().nextLong();
+            var file = new IdFile(id, bytes.length, Checksums.crc32(bytes), bytes.length);
+            directory.writeRetained(file.fileName(), bytes, retained);
+            all.add(file);
+            if (records.isResized())
+                mapped.add(new IdRun.Mapped(from, directory.resolve(file.fileName()), bytes));
+        }
+        return new SavedIds(records.withFiles(mapped), all);
     }
 
-    void writeTo(DataOutputStream out, boolean withFiles) throws IOException {
-        ByteBuffer tail = tail();
-        out.writeInt(tail.remaining());
-        Channels.newChannel(out).write(tail);
+    void writeTo(DataOutputStream out, boolean withFiles, boolean withSize) throws IOException {
+        if (withSize) out.writeInt(records.idsMax());
+        byte[] tail = tail().toBytes();
+        out.writeInt(tail.length);
+        out.write(tail);
         if (!withFiles) return;
         out.writeInt(files.size());
         for (IdFile file : files) {
@@ -99,37 +101,54 @@ public record SavedIds(ByteBuffer records, List<IdFile> files) {
     }
 
     /**
-     * Reads a window from a manifest and from the files beside it.
+     * Reads a window from a manifest, and verifies the files beside it.
      *
      * @param isLost tests a file name. If a file is lost, the result is empty.
      * @throws IOException if any other file is missing or corrupt
      */
     static SavedIds readFrom(
-            DataInputStream in, boolean withFiles, Path manifest, Predicate<String> isLost)
+            DataInputStream in,
+            boolean withFiles,
+            boolean withSize,
+            Path manifest,
+            Predicate<String> isLost)
             throws IOException {
+        int idsMax = withSize ? in.readInt() : IdRecords.EMPTY.idsMax();
+        var empty = new IdRecords(List.of(), 0, 0, idsMax);
         byte[] tail = in.readNBytes(in.readInt());
         var files = new ArrayList<IdFile>();
         for (int count = withFiles ? in.readInt() : 0; count > 0; count--)
             files.add(new IdFile(in.readLong(), in.readInt(), in.readInt(), in.readInt()));
-        if (files.stream().map(IdFile::fileName).anyMatch(isLost)) return EMPTY;
-        var records = ByteBuffer.allocate(liveBytes(files) + tail.length);
+        if (files.stream().map(IdFile::fileName).anyMatch(isLost))
+            return new SavedIds(empty, List.of());
+        var runs = new ArrayList<IdRun>();
+        long end = 0;
         for (IdFile file : files) {
-            byte[] bytes =
-                    StreamDirectory.readVerified(
-                            "id file",
-                            manifest.resolveSibling(file.fileName()),
-                            file.bytes,
-                            file.crc32);
-            records.put(bytes, file.bytes - file.liveBytes, file.liveBytes);
+            Path path = manifest.resolveSibling(file.fileName());
+            byte[] bytes = StreamDirectory.readVerified("id file", path, file.bytes, file.crc32);
+            int deadBytes = file.bytes - file.liveBytes;
+            if (empty.isResized())
+                runs.add(new IdRun.Mapped(end - deadBytes / RECORD_BYTES, path, bytes));
+            else copyToHeap(bytes, deadBytes, end, runs);
+            end += file.liveBytes / RECORD_BYTES;
         }
-        return new SavedIds(records.put(tail).flip(), files);
+        copyToHeap(tail, 0, end, runs);
+        return new SavedIds(
+                new IdRecords(runs, 0, end + tail.length / RECORD_BYTES, idsMax), files);
     }
 
-    private ByteBuffer tail() {
-        return records.duplicate().position(liveBytes(files));
+    private static void copyToHeap(byte[] bytes, int offset, long start, List<IdRun> runs) {
+        int runBytes = IdRun.HEAP_RECORDS * RECORD_BYTES;
+        for (int from = offset; from < bytes.length; from += runBytes) {
+            byte[] copy = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + runBytes));
+            runs.add(
+                    new IdRun.OnHeap(
+                            start + (from - offset) / RECORD_BYTES, ByteBuffer.wrap(copy)));
+        }
     }
 
-    private static int liveBytes(List<IdFile> files) {
-        return files.stream().mapToInt(IdFile::liveBytes).sum();
+    private IdRecords tail() {
+        int inFiles = files.stream().mapToInt(IdFile::liveBytes).sum() / RECORD_BYTES;
+        return records.slice(records.first() + inFiles, records.end());
     }
 }

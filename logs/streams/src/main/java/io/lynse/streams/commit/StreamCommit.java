@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -92,7 +93,9 @@ public final class StreamCommit implements AutoCloseable {
     public static boolean isIntact(StreamDirectory directory, StreamManifest manifest)
             throws IOException {
         try {
-            return directory.readManifest(manifest.generation(), _ -> false).equals(manifest);
+            // The manifest has the checksums of the other files, and reading it verifies them.
+            StreamManifest stored = directory.readManifest(manifest.generation(), _ -> false);
+            return Arrays.equals(stored.encode(), manifest.encode());
         } catch (IOException unreadable) {
             if (Shortage.FILE_DESCRIPTORS.isCauseOf(unreadable)
                     || IoErrors.isPermissionDenied(unreadable)) throw unreadable;

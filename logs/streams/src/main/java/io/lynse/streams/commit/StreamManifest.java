@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] ids erasureLsn ids
  *            [block file] crc32c(int)
  * block file = id bytes(int) crc32(int) events minTimeNanos maxTimeNanos
- * ids      = [byte of the tail] [id file]
+ * ids      = idsMax(int) [byte of the tail] [id file]
  * id file  = id bytes(int) crc32(int) liveBytes(int)
  * stream   = name(length as a short, then ASCII) [block]
  * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
@@ -49,11 +49,11 @@ import java.util.stream.Stream;
  * A {@link BlockFile} consists of the version(int) of its blocks, and [name block]. The manifest
  * omits these blocks from their streams.
  *
- * <p>Other numbers are longs. The checksum covers all bytes before it. Version 6 has no summaries
- * and no block files, version 5 also has no id files, version 4 also has no content ids, version 3
- * also has no erasure LSN and no deleted events, version 2 also has no ids, and version 1 also has
- * no object lists. The lowest sufficient version is written, so that older builds can open the
- * manifest.
+ * <p>Other numbers are longs. The checksum covers all bytes before it. Version 7 has no idsMax,
+ * version 6 also has no summaries and no block files, version 5 also has no id files, version 4
+ * also has no content ids, version 3 also has no erasure LSN and no deleted events, version 2 also
+ * has no ids, and version 1 also has no object lists. The lowest sufficient version is written, so
+ * that older builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  * @param eventIds the window of the ids that senders give
@@ -113,6 +113,7 @@ public record StreamManifest(
     private static final int VERSION_CONTENT_IDS = 5;
     private static final int VERSION_LOG_LAYOUT = 6;
     private static final int VERSION_BLOCK_SUMMARIES = 7;
+    private static final int VERSION_ID_WINDOW_SIZES = 8;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -132,13 +133,16 @@ public record StreamManifest(
         out.write(MAGIC);
         boolean hasRemote = blocks().anyMatch(block -> !block.objects.isEmpty());
         int version =
-                eventIds.records().hasRemaining()
+                !eventIds.records().isEmpty()
                         ? VERSION_IDS
                         : hasRemote ? VERSION_REMOTE : VERSION_LOCAL;
         if (!erasureLsn.equals(Lsn.NONE)) version = VERSION_ERASURE;
-        if (contentIds.records().hasRemaining()) version = VERSION_CONTENT_IDS;
+        if (!contentIds.records().isEmpty()) version = VERSION_CONTENT_IDS;
         if (logLayout) version = VERSION_LOG_LAYOUT;
         if (blockSummaries) version = VERSION_BLOCK_SUMMARIES;
+        boolean withSizes = eventIds.records().isResized() || contentIds.records().isResized();
+        assert blockSummaries || !withSizes : "version 8 implies the formats of version 7";
+        if (withSizes) version = VERSION_ID_WINDOW_SIZES;
         out.writeInt(version);
         out.writeLong(generation);
         out.writeLong(lsn.value());
@@ -153,9 +157,9 @@ public record StreamManifest(
             out.writeInt(inline.size());
             for (ListedBlock block : inline) write(block, version, out);
         }
-        if (version >= VERSION_IDS) eventIds.writeTo(out, logLayout);
+        if (version >= VERSION_IDS) eventIds.writeTo(out, logLayout, withSizes);
         if (version >= VERSION_ERASURE) out.writeLong(erasureLsn.value());
-        if (version >= VERSION_CONTENT_IDS) contentIds.writeTo(out, logLayout);
+        if (version >= VERSION_CONTENT_IDS) contentIds.writeTo(out, logLayout, withSizes);
         if (version >= VERSION_BLOCK_SUMMARIES) {
             out.writeInt(blockFiles.size());
             for (BlockFile file : blockFiles) file.writeTo(out);
@@ -242,7 +246,7 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version < VERSION_LOCAL || version > VERSION_BLOCK_SUMMARIES) {
+        if (version < VERSION_LOCAL || version > VERSION_ID_WINDOW_SIZES) {
             throw new StorageOpenException(
                     ProductVersion.cannotRead("the manifest " + file, version));
         }
@@ -257,14 +261,15 @@ public record StreamManifest(
             streams.add(new ListedStream(name, blocks));
         }
         boolean logLayout = version >= VERSION_LOG_LAYOUT;
+        boolean withSizes = version >= VERSION_ID_WINDOW_SIZES;
         SavedIds ids =
                 version >= VERSION_IDS
-                        ? SavedIds.readFrom(in, logLayout, file, isLost)
+                        ? SavedIds.readFrom(in, logLayout, withSizes, file, isLost)
                         : SavedIds.EMPTY;
         Lsn erasureLsn = version >= VERSION_ERASURE ? new Lsn(in.readLong()) : Lsn.NONE;
         SavedIds contentIds =
                 version >= VERSION_CONTENT_IDS
-                        ? SavedIds.readFrom(in, logLayout, file, isLost)
+                        ? SavedIds.readFrom(in, logLayout, withSizes, file, isLost)
                         : SavedIds.EMPTY;
         boolean blockSummaries = version >= VERSION_BLOCK_SUMMARIES;
         var blockFiles = new ArrayList<BlockFile>();

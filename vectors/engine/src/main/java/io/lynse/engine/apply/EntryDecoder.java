@@ -87,6 +87,7 @@ public final class EntryDecoder {
                 || known == EntryType.APPEND_DISTINCT_EVENTS
                 || known == EntryType.APPEND_EVENTS_WITH_LIMIT
                 || known == EntryType.APPEND_EVENTS_WITH_LABEL_SETS
+                || known == EntryType.APPEND_EVENTS_WITH_ID_WINDOW
                 || known == EntryType.EXPIRE_BLOCKS
                 || known == EntryType.DROP_STREAM
                 || known == EntryType.APPLY_RETENTION
@@ -232,6 +233,7 @@ public final class EntryDecoder {
                     APPEND_DISTINCT_EVENTS,
                     APPEND_EVENTS_WITH_LIMIT,
                     APPEND_EVENTS_WITH_LABEL_SETS,
+                    APPEND_EVENTS_WITH_ID_WINDOW,
                     EXPIRE_BLOCKS,
                     DROP_STREAM,
                     APPLY_RETENTION,
