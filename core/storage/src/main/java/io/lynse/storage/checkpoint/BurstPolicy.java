@@ -14,7 +14,7 @@ record BurstPolicy(Duration period, long bytesMin) {
     private static final int CHECKS_PER_INTERVAL = 30;
     private static final int LOG_BYTES_DIVISOR = 32;
 
-    /** A steady load applies at least 1/30 of its bytes in each period, which is far above this. */
+    /** A steady load applies at least 1/60 of those bytes in each period, which is far above this. */
     private static final int QUIET_DIVISOR = 200;
 
     /** Returns the policy for the limits. The default limits give 1 s and 16 MiB. */
@@ -27,7 +27,7 @@ record BurstPolicy(Duration period, long bytesMin) {
     /**
      * Returns whether a burst has ended.
      *
-     * @param bytes the payload bytes that were applied since the last checkpoint
+     * @param bytes the payload bytes that were applied since the checkpoint before the last
      * @param periodBytes the payload bytes that were applied in the last period
      */
     boolean hasEnded(long bytes, long periodBytes) {

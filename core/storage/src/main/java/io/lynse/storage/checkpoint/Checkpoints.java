@@ -56,6 +56,9 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
+    /** A log is quiet if a checkpoint interval adds fewer payload bytes. */
+    private static final long QUIET_BYTES_MAX = 256 << 10;
+
     private enum Action {
         NOTHING,
         TRIM,
@@ -80,6 +83,9 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private Action pendingAction = Action.NOTHING;
     private CheckpointBacklog backlog = CheckpointBacklog.EMPTY;
     private long periodBytes; // applied since the last check for the end of a burst
+    private long previousBacklogBytes; // of the last checkpoint, if its burst may have continued
+    private long intervalBytes; // applied since the last interval or burst ended
+    private boolean quiet; // The last interval was quiet, or a burst has ended.
     private boolean burstCheckScheduled;
     private boolean stopped;
 
@@ -184,6 +190,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             boolean dropped = entry.dropsCollections();
             backlog = backlog.plusEntry(payloadBytes, applyNanos);
             periodBytes += payloadBytes;
+            intervalBytes += payloadBytes;
             if (!burstCheckScheduled) scheduleBurstCheck();
             if (backlog.bytes() >= logBytesMax) {
                 request(Action.ALL);
@@ -355,6 +362,42 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         if (covered.equals(wal.lastLsn())) wal.retention().releaseSpare();
     }
 
+    /**
+     * Replaces the large segment of a quiet log by a small one. While a member lags, a replica keeps
+     * the segment, from which that member could catch up after a failover.
+     */
+    @GuardedBy("checkpointLock")
+    private void shrinkLog() {
+        if (trimDisabled
+                || wal.retention().hasLaggingMember()
+                || isDiskExhausted()
+                || wal.isStalled()) return;
+        int endedBytes = wal.shrink();
+        if (endedBytes > 0) {
+            trim();
+            // Under a trickle, the ended segment has entries that the last checkpoint lacks.
+            if (covered.compareTo(wal.lastLsn()) < 0 && endedBytes >= fixedBytes())
+                requestCheckpoint();
+        }
+        wal.retention().releaseSpare();
+    }
+
+    private long fixedBytes() {
+        return file.writtenBytes() + files.fixedCommitBytes();
+    }
+
+    /** Returns true once after a quiet interval or the end of a burst, unless a load has begun. */
+    private boolean takeQuiet() {
+        lock.lock();
+        try {
+            boolean wasQuiet = quiet;
+            quiet = false;
+            return wasQuiet && intervalBytes < QUIET_BYTES_MAX;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns the last entry whose deleted data is in no file of this replica. */
     public Lsn erasedLsn() {
         return eraser.erasedLsn();
@@ -467,6 +510,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                             throw new IllegalStateException(
                                     "unreachable: NOTHING is handled above");
                 }
+                if (takeQuiet()) shrinkLog();
             } catch (LogFailedException alreadyReported) {
                 // The log has already reported the failure, and writers receive it.
             } catch (RuntimeException | Error failed) {
@@ -511,9 +555,11 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                             : interval.minusNanos(System.nanoTime() - intervalStartNanos);
             if (!remaining.isPositive()) {
                 backlog = backlog.plusInterval();
-                long fixedBytes = file.writtenBytes() + files.fixedCommitBytes();
+                quiet = intervalBytes < QUIET_BYTES_MAX;
+                if (quiet) previousBacklogBytes = 0;
+                intervalBytes = 0;
                 // Trim even when idle, because followers may have advanced or pins expired.
-                request(backlog.isDue(fixedBytes) ? Action.ALL : Action.TRIM);
+                request(backlog.isDue(fixedBytes()) ? Action.ALL : Action.TRIM);
                 remaining = interval;
             }
             tasks.schedule(this::checkInterval, remaining);
@@ -525,8 +571,13 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private void scheduleBurstCheck() {
         periodBytes = 0;
         burstCheckScheduled =
-                backlog.bytes() >= bursts.bytesMin()
+                burstBytes() >= bursts.bytesMin()
                         && tasks.schedule(this::checkBurst, bursts.period());
+    }
+
+    /** A checkpoint shortly before the end of a burst must not hide that end. */
+    private long burstBytes() {
+        return previousBacklogBytes + backlog.bytes();
     }
 
     private void checkBurst() {
@@ -537,8 +588,12 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         boolean allowed = !stalled && !wal.retention().hasLaggingMember() && !isDiskExhausted();
         lock.lock();
         try {
-            if (allowed && !taskActive && bursts.hasEnded(backlog.bytes(), periodBytes))
-                request(Action.ALL);
+            if (allowed && !taskActive && bursts.hasEnded(burstBytes(), periodBytes)) {
+                request(backlog.bytes() > 0 ? Action.ALL : Action.TRIM);
+                previousBacklogBytes = 0;
+                intervalBytes = 0;
+                quiet = true;
+            }
             scheduleBurstCheck();
         } finally {
             lock.unlock();
@@ -553,6 +608,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private void resetBacklog() {
         lock.lock();
         try {
+            previousBacklogBytes = quiet ? 0 : backlog.bytes();
             backlog = CheckpointBacklog.EMPTY;
         } finally {
             lock.unlock();

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Sizes and timing of the log. Defaults are defined only here.
  *
- * @param segmentBytes the maximum size of a segment file. A new log starts with smaller segments,
+ * @param segmentBytes the maximum size of a segment file. A new or quiet log has smaller segments,
  *     so that a small node uses little disk space.
  * @param frameBytesMax the maximum payload of one frame. A segment must fit at least one full
  *     frame.

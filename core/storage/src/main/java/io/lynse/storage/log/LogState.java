@@ -19,6 +19,12 @@ final class LogState {
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
+    /**
+     * A longer log waits for a checkpoint, a follower or a pin. Small segments would then only add
+     * open files.
+     */
+    private static final int QUIET_SEGMENTS_MAX = 4;
+
     final PendingFrames pending;
     final EpochTable epochs;
     private final List<Segment> segments;
@@ -48,7 +54,7 @@ final class LogState {
         lastLsn = recovered.lastLsn();
         durable = lastLsn;
         recordedDurable = recovered.recordedDurable();
-        if (segments.isEmpty()) startSegment(lastLsn + 1, 0);
+        if (segments.isEmpty()) segments.add(firstSegment(1, lastLsn, 0));
     }
 
     Segment active() {
@@ -122,30 +128,49 @@ final class LogState {
      * Starts a new segment. Allowed only between entries. The marker causes its file to be created.
      */
     void roll() {
-        startSegment(lastLsn + 1, 0);
+        startSegment(nextCapacity(FrameHeader.HEADER_BYTES), lastLsn + 1, 0);
+        putMarker();
+    }
+
+    /** Returns whether a small segment should replace the newest one of a quiet log. */
+    boolean canShrink() {
+        return active().header.capacity() > files.smallCapacity()
+                && segments.size() < QUIET_SEGMENTS_MAX;
+    }
+
+    /** Like {@link #roll}, with a small segment. */
+    void shrink() {
+        startSegment(files.smallCapacity(), lastLsn + 1, 0);
         putMarker();
     }
 
     private void rollIfFull(int frameBytes, long nextLsn, int nextIndex) {
-        if (!active().hasSpaceFor(frameBytes)) startSegment(nextLsn, nextIndex);
+        if (!active().hasSpaceFor(frameBytes))
+            startSegment(nextCapacity(frameBytes), nextLsn, nextIndex);
     }
 
-    private void startSegment(long nextLsn, int nextIndex) {
-        @Nullable Segment previous = segments.isEmpty() ? null : segments.getLast();
-        if (previous == null) {
-            segments.add(firstSegment(1, nextLsn - 1, 0));
-        } else {
-            segments.add(
-                    new Segment(
-                            new SegmentHeader(
-                                    files.capacityAfter(previous.header.capacity()),
-                                    segmentIds.getAsLong(),
-                                    previous.header.sequence() + 1,
-                                    nextLsn,
-                                    nextIndex,
-                                    durable,
-                                    epochs.last())));
-        }
+    /** Segments grow, unless a small one has lasted through a quiet period. */
+    private int nextCapacity(int frameBytes) {
+        int capacity = active().header.capacity();
+        boolean staysSmall =
+                capacity == files.smallCapacity()
+                        && active().wasQuiet
+                        && segments.size() < QUIET_SEGMENTS_MAX
+                        && frameBytes <= capacity - SegmentHeader.BYTES;
+        return staysSmall ? capacity : files.capacityAfter(capacity);
+    }
+
+    private void startSegment(int capacity, long nextLsn, int nextIndex) {
+        segments.add(
+                new Segment(
+                        new SegmentHeader(
+                                capacity,
+                                segmentIds.getAsLong(),
+                                active().header.sequence() + 1,
+                                nextLsn,
+                                nextIndex,
+                                durable,
+                                epochs.last())));
     }
 
     /**
@@ -155,7 +180,7 @@ final class LogState {
     Segment firstSegment(long sequence, long last, long epoch) {
         return new Segment(
                 new SegmentHeader(
-                        files.capacityAfter(0),
+                        files.smallCapacity(),
                         segmentIds.getAsLong(),
                         sequence,
                         last + 1,

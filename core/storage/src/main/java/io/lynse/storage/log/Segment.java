@@ -18,6 +18,9 @@ final class Segment {
     /** The log thread's file handle, or null until the file has been created. */
     LogDisk.@Nullable File file;
 
+    /** Whether the log was found quiet while this segment was the newest. */
+    boolean wasQuiet;
+
     /** The offset after the last frame. */
     private int end = SegmentHeader.BYTES;
 

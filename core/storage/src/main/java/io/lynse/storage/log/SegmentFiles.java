@@ -30,7 +30,13 @@ final class SegmentFiles {
     private static final String SPARE = "spare";
     private static final String FRESH = "fresh.tmp";
     private static final String FILLING = "spare.tmp";
-    private static final int FIRST_CAPACITY = 4 << 20;
+
+    /**
+     * The first segment, and those of a quiet log. Four times this size fits the largest frame, which
+     * every release assumes of the next segment.
+     */
+    private static final int SMALL_CAPACITY = 260 << 10;
+
     private static final int BULK_SYNC_BYTES = 64 << 10;
     private static final int SECTOR_BYTES = 512;
     private static final int PAGE_BYTES = 4096;
@@ -95,7 +101,11 @@ final class SegmentFiles {
      * if that is 0. Segments start small, so that a small node uses little disk space.
      */
     int capacityAfter(int previous) {
-        return (int) Math.min(capacityMax, previous == 0 ? FIRST_CAPACITY : 4L * previous);
+        return (int) Math.min(capacityMax, previous == 0 ? SMALL_CAPACITY : 4L * previous);
+    }
+
+    int smallCapacity() {
+        return capacityAfter(0);
     }
 
     /** Returns whether fsyncs of this average size are too large to gain from zero-filling. */
@@ -199,12 +209,13 @@ final class SegmentFiles {
 
     /** A slow log gets its spare late, so that it is not filled again after each idle moment. */
     private boolean needsSpare(int usedBytes, int capacity) {
-        return usedBytes > (wasIdle ? capacity - capacity / 16 : capacity / 2);
+        return capacityAfter(capacity) == capacityMax
+                && usedBytes > (wasIdle ? capacity - capacity / 16 : capacity / 2);
     }
 
     /** Starts preallocating the next file, so that it is ready when the current segment is full. */
     void prepareNext(int usedBytes, int capacity) {
-        if (!needsSpare(usedBytes, capacity) || capacityAfter(capacity) != capacityMax) return;
+        if (!needsSpare(usedBytes, capacity)) return;
         synchronized (this) {
             if (spare != Spare.NONE) return;
             spare = Spare.FILLING;

@@ -382,6 +382,32 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
+     * Lets a quiet log continue in small segments, so that a trim can delete the large one. Segments
+     * grow again if one fills before the next call. Does nothing while a large entry is being
+     * appended.
+     *
+     * @return the size of the large segment that was ended, or 0 if there was none
+     */
+    public int shrink() {
+        lock.lock();
+        try {
+            Segment before = state.active();
+            before.wasQuiet = true;
+            boolean shrunk =
+                    state.canShrink()
+                            && appendLock.tryRunExclusively(
+                                    Duration.ZERO,
+                                    () -> {
+                                        state.shrink();
+                                        thread.run(() -> {});
+                                    });
+            return shrunk ? before.header.capacity() : 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
      * Removes the remains of trimmed entries from recycled files.
      *
      * @return whether no file has any part of an entry up to {@code lsn} afterwards

@@ -36,10 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Tests what retains the log of a running engine that takes ten automatic checkpoints per second.
@@ -55,6 +57,7 @@ class LogRetentionIT {
 
     private final AtomicLong free = new AtomicLong(Long.MAX_VALUE / 2);
     private Duration checkpointInterval = Duration.ofMillis(100);
+    private LogSettings logSettings = SMALL_SEGMENTS;
     private Engine engine;
     private long rows;
 
@@ -106,6 +109,29 @@ class LogRetentionIT {
         engine.log().setLaggingMember(false);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> engine.health().retainedLog().bytes() < 256 << 10);
+    }
+
+    @Test
+    void aQuietLogShrinksOnceAllMembersAreInSync() {
+        engine.close();
+        logSettings = LogSettings.DEFAULT;
+        engine = openEngine(RetentionLimits.DEFAULT);
+        engine.log().setLaggingMember(true);
+        writeOneMegabyte();
+        Lsn covered = writeAndAwaitCheckpoint();
+        await().during(checkpointInterval.multipliedBy(5))
+                .until(() -> engine.log().firstLsn().compareTo(covered) <= 0);
+
+        engine.log().setLaggingMember(false);
+
+        await().until(() -> logDirectoryBytes() < 300 << 10);
+        assertThat(engine.log().firstLsn()).isEqualTo(covered.next());
+    }
+
+    private long logDirectoryBytes() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("log"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
     }
 
     @Test
@@ -185,7 +211,7 @@ class LogRetentionIT {
                         .build();
         return Engine.open(
                 settings.toBuilder().retention(limits).build(),
-                SMALL_SEGMENTS,
+                logSettings,
                 FlushObserver.NONE,
                 disk);
     }
