@@ -269,7 +269,8 @@ public final class ClusterLogBackend
                         sendsIds,
                         gate.allowsImplicitEntries(FormatLevel.TENANTS, partsByGroup.keySet())
                                 ? StreamLimit.RAISED
-                                : StreamLimit.ORIGINAL);
+                                : StreamLimit.ORIGINAL,
+                        routing.idWindow());
         entries.report().setRotation(rotation);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);

@@ -28,6 +28,16 @@ public record IngestRouting(GroupCounts counts, int groups, long newestIdNanos) 
     }
 
     /**
+     * Returns the window that lets the groups of the request's ids cover as many as twelve groups
+     * do. A cluster that grows has the format level for it.
+     */
+    public IdWindowSize idWindow() {
+        return counts.grows()
+                ? IdWindowSize.forGroups(counts.at(newestIdNanos))
+                : IdWindowSize.ORIGINAL;
+    }
+
+    /**
      * Returns whether the cluster has grown in a way that moves an entry of the request. Another
      * attempt could then store that entry in another group.
      */
