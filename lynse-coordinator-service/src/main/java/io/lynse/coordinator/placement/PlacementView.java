@@ -267,6 +267,7 @@ public record PlacementView(
                 host,
                 member.equals(group.primary()),
                 group.activeMembers().contains(member),
-                responsive.contains(member.uri()) && !livenessOf(host).isDown());
+                responsive.contains(member.uri()) && !livenessOf(host).isDown(),
+                image.isForming(group.id()));
     }
 }

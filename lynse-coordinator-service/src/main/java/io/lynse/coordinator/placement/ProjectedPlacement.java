@@ -128,7 +128,16 @@ final class ProjectedPlacement {
 
     /** Includes a member that is about to be created. Its URI is not known yet. */
     void place(ShardGroupId group, HostImage host) {
-        add(new PlacedMember(group, host.uri(), nextSerial++, host, false, false, false));
+        add(
+                new PlacedMember(
+                        group,
+                        host.uri(),
+                        nextSerial++,
+                        host,
+                        false,
+                        false,
+                        false,
+                        view.image().isForming(group)));
     }
 
     private void add(PlacedMember member) {

@@ -27,8 +27,8 @@ final class StallDetector {
     }
 
     /**
-     * Returns whether a member does not respond, or needs a repair that has not advanced since the
-     * previous call.
+     * Returns whether a member does not respond, blocks a forming group, or needs a repair that has
+     * not advanced since the previous call.
      *
      * @param repairable whether the member's primary could bring it in sync now. If not, a new
      *     member would fare no better.
@@ -38,6 +38,7 @@ final class StallDetector {
         if (report == null) return true;
         // A replacement would delete the data of another cluster or group.
         boolean foreign = status.state() == NodeState.OTHER_CLUSTER || status.isInOtherGroup();
+        if (member.blocksForming() && !foreign) return true;
         if (!repairable || foreign || (member.inSync() && member.responsive())) return false;
         RebuildProgress rebuild = report.rebuild();
         if (rebuild != null && !rebuild.problem().isEmpty()) return true;

@@ -33,7 +33,8 @@ class StallDetectorTest {
                     inSync.host(),
                     false,
                     false,
-                    true);
+                    true,
+                    false);
     private final StallDetector detector = new StallDetector();
 
     private NodeStatus status(NodeState state, long lsn, @Nullable RebuildProgress rebuild) {
@@ -116,5 +117,23 @@ class StallDetectorTest {
         assertThat(stalledWhenUnchanged(lagging, NodeState.HEALTHY, false)).isFalse();
         assertThat(stalledWhenUnchanged(lagging, NodeState.OTHER_CLUSTER, true)).isFalse();
         assertThat(stalledWhenUnchanged(lagging, NodeState.OTHER_GROUP, true)).isFalse();
+    }
+
+    @Test
+    void onlyAFormingGroupGivesUpAPrimaryThatLostItsDisk() {
+        PlacementView view =
+                new ModelCluster(1, 1, "a")
+                        .growing()
+                        .join("b")
+                        .step()
+                        .breakMembers("a")
+                        .breakMembers("b")
+                        .view();
+        NodeStatus wiped = status(NodeState.OTHER_NODE, 0, null);
+
+        assertThat(view.members())
+                .filteredOn(member -> detector.isStalled(member, wiped, false))
+                .extracting(PlacedMember::group)
+                .containsExactly(view.image().formingGroups().getFirst().id());
     }
 }
