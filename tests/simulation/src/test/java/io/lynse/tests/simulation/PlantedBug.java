@@ -189,6 +189,19 @@ public class PlantedBug {
         return equals(NONE);
     }
 
+    /**
+     * Returns the probability that the groups of equal nodes follow the hosts. The recorded seeds
+     * of the other bugs rely on a fixed number of groups.
+     */
+    public double growthProbability() {
+        return equals(NONE) ? 0.5 : 0;
+    }
+
+    /** Returns whether a query also reads the groups that have appeared during a round. */
+    public boolean listsGroupsAgain() {
+        return true;
+    }
+
     /** Returns whether a coordinator records that a group has data. */
     public boolean recordsData() {
         return true;

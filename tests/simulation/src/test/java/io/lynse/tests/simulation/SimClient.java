@@ -5,6 +5,7 @@ import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
 
 import java.util.ArrayList;
+import java.util.List;
 
 /** A client that writes and reads sequentially, and reports each result to the oracle. */
 final class SimClient {
@@ -50,7 +51,8 @@ final class SimClient {
         int kind = random.below(10);
         int first = randomKey(0.03);
         // Consecutive keys are in different groups.
-        int rowCount = random.chance(0.3) ? simulation.groups.size() : 1;
+        List<SimGroup> groups = simulation.confirmedGroups(coordinator);
+        int rowCount = random.chance(0.3) ? groups.size() : 1;
         var rows = new ArrayList<ClientWrite.Row>();
         for (int key = first; key < first + rowCount; key++) {
             long value = number * 1_000_000L + ++lastValue;
@@ -61,7 +63,9 @@ final class SimClient {
                                     : kind < 7 ? SimEntry.Kind.ADD : SimEntry.Kind.DELETE,
                             key,
                             value);
-            rows.add(new ClientWrite.Row(groupOf(key), new RequestKey(number, lastValue), change));
+            rows.add(
+                    new ClientWrite.Row(
+                            groupOf(key, groups), new RequestKey(number, lastValue), change));
         }
         int frames = random.chance(0.1) ? 1 + random.below(5) : 1;
         boolean[] done = {false};
@@ -84,8 +88,9 @@ final class SimClient {
                 });
     }
 
-    private SimGroup groupOf(int key) {
-        return simulation.groups.get(key % simulation.groups.size());
+    /** A key can have a row in several groups, because each group has its own oracle. */
+    private static SimGroup groupOf(int key, List<SimGroup> groups) {
+        return groups.get(key % groups.size());
     }
 
     /**
@@ -100,7 +105,7 @@ final class SimClient {
 
     private void read(SimCoordinator coordinator) {
         int key = randomKey(0.2);
-        SimGroup group = groupOf(key);
+        SimGroup group = groupOf(key, simulation.confirmedGroups(coordinator));
         Oracle.ReadStart readStart = group.oracle.readStart();
         ReadAttempts.Requirement need =
                 random.chance(0.3)

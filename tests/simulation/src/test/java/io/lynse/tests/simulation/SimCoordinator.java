@@ -221,11 +221,13 @@ public final class SimCoordinator {
         if (seen.metaEpoch() < image.metaEpoch()) return;
         ClusterImage before = image;
         image = seen;
-        monitors.forEach((group, monitor) -> {
-            if (!group(group).equals(before.group(group))) {
-                monitor.on(new GroupMonitorCore.Event.Tick());
-            }
-        });
+        image.groups()
+                .forEach((id, group) -> {
+                    if (!group.equals(before.groups().get(id))) {
+                        monitors.computeIfAbsent(id, _ -> new SimGroupMonitor(this, simulation, id))
+                                .on(new GroupMonitorCore.Event.Tick());
+                    }
+                });
     }
 
     private void renew() {
@@ -341,7 +343,8 @@ public final class SimCoordinator {
 
     private void onAlarm(ShardGroupId group, GroupMonitorCore.Event event) {
         idleDetector.reset();
-        monitor(group).on(event);
+        // The sender's image can have a group that this coordinator's image lacks.
+        if (monitors.containsKey(group)) monitor(group).on(event);
     }
 
     private SimGroupMonitor monitor(ShardGroupId group) {

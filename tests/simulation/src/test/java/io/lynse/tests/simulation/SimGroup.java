@@ -127,6 +127,20 @@ public final class SimGroup {
         }
     }
 
+    /**
+     * Returns whether a documented exception lets a default read succeed in an outdated epoch. A
+     * primary counts as deposed only once its successor has begun. A new epoch in the metadata is
+     * not enough, because the opening of a group keeps the primary.
+     */
+    boolean mayMissLaterEpoch(SimNode.NodeResponse response) {
+        boolean deposed = highestLedEpoch.value() > response.epoch() && !response.mustBeCurrent();
+        return deposed || response.wrongClock();
+    }
+
+    public boolean hasAcknowledgedWrite() {
+        return oracle.acknowledgedCount() > 0;
+    }
+
     /** Records that a primary has persisted its epoch. */
     void onEpochLed(Epoch epoch) {
         if (epoch.compareTo(highestLedEpoch) > 0) highestLedEpoch = epoch;

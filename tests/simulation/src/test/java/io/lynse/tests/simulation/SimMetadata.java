@@ -104,9 +104,9 @@ public final class SimMetadata {
         watchers.add(watcher);
     }
 
-    /** Sets the check that receives each effective command, with the image before the command. */
-    public void audit(BiConsumer<Command, ClusterImage> check) {
-        auditor = check;
+    /** Adds a listener that receives each effective command, with the image before the command. */
+    public void audit(BiConsumer<Command, ClusterImage> listener) {
+        auditor = auditor.andThen(listener);
     }
 
     public void propose(Command command, Consumer<Reply> reply) {

@@ -3,6 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
@@ -10,12 +11,15 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationSettings;
+import io.lynse.shard.replication.RequestKey;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.tests.oracle.Violation;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +41,12 @@ public final class Simulation {
 
     private static final long FAULT_PERIOD = 30 * World.SECOND;
     private static final long RECOVERY_PERIOD = 20 * World.SECOND;
+    private static final long SINGLE_WRITE_TIMEOUT = 3 * World.SECOND;
     public static final long CRASH_FAILOVER_MAX = 1_200 * World.MILLI;
     public static final long HANG_FAILOVER_MAX = 3 * World.SECOND;
+
+    /** The number of keys in a cluster that grows. It exceeds the number of its groups. */
+    static final int GROWING_KEYS = 12;
 
     public final World world;
     public final SimNetwork network;
@@ -54,12 +62,14 @@ public final class Simulation {
 
     public final List<SimGroup> groups = new ArrayList<>();
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
+    private final Map<String, SimGroup> abandonedGroups = new HashMap<>(); // by a member's URI
     private final List<SimCoordinator> coordinators = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final FaultScheduler faults;
     private final RandomSource crashRandom;
     private final RandomSource finalCheckRandom;
     private int addedNodes;
+    private long singleWrites;
     private boolean clientsStopped;
     private double crashBetweenEffectsProbability;
 
@@ -165,16 +175,85 @@ public final class Simulation {
         metadata =
                 new SimMetadata(
                         world, bug, initial, this::checkInSyncMembers, this::onForcedPromotion);
+        boolean grows = initial.growth() != null;
         for (int i = 0; i < clientCount; i++) {
-            clients.add(new SimClient(this, i + 1, 2 * groups.size()));
+            clients.add(new SimClient(this, i + 1, grows ? GROWING_KEYS : 2 * groups.size()));
         }
+        if (grows && clientCount > 0) sendRequestsPeriodically(world.randomSource("queries"));
         faults = new FaultScheduler(this, List.of(), List.of());
         corruption = new CorruptionFaults(this, List.of());
     }
 
+    /** Adds the checks of a group that the metadata has just added. */
+    public void addGroup(ShardGroupId id) {
+        groups.add(newGroup(id));
+    }
+
+    /**
+     * Starts a new history for a group that was formed again. Its previous members keep the old
+     * history, which can have checksum entries.
+     */
+    public void formAgain(ShardGroupImage previous) {
+        SimGroup old = group(previous.id());
+        previous.members().forEach(member -> abandonedGroups.put(member.uri(), old));
+        groups.set(groups.indexOf(old), newGroup(previous.id()));
+    }
+
+    private SimGroup newGroup(ShardGroupId id) {
+        var group = new SimGroup(this, id);
+        group.lowerMinimum(metadata.image().durability().minActiveMembers());
+        return group;
+    }
+
+    /** Returns the groups that a coordinator's image has confirmed. */
+    List<SimGroup> confirmedGroups(SimCoordinator coordinator) {
+        Growth growth = coordinator.image().growth();
+        return growth == null ? groups : List.copyOf(groups.subList(0, growth.confirmed()));
+    }
+
+    /**
+     * Writes to one group, with a key that no sequential client uses.
+     *
+     * @param onCommitted runs only if the write is acknowledged
+     */
+    public void write(SimCoordinator coordinator, SimGroup group, Runnable onCommitted) {
+        long number = ++singleWrites;
+        var id = new RequestKey(-1, number);
+        coordinator.write(
+                group.id,
+                id,
+                new SimEntry.Change(SimEntry.Kind.PUT, -1, -number),
+                1,
+                SINGLE_WRITE_TIMEOUT,
+                result -> {
+                    if (!(result instanceof RequestResult.Written written)) return;
+                    group.oracle.acknowledged(id, -number, written.lsn().value(), true);
+                    group.checkInSyncMembers();
+                    onCommitted.run();
+                });
+    }
+
+    /**
+     * Queries all groups and writes to the newest one, until the clients stop. A fault soon blocks
+     * the sequential clients, so these requests do not wait for each other.
+     */
+    private void sendRequestsPeriodically(RandomSource random) {
+        world.schedule(
+                random.between(0, 300 * World.MILLI),
+                () -> {
+                    if (clientsStopped) return;
+                    sendRequestsPeriodically(random);
+                    SimCoordinator coordinator = anyCoordinator(random);
+                    if (coordinator == null || isIdlePeriod()) return;
+                    new SimQuery(this, coordinator, random).start();
+                    if (random.chance(0.5))
+                        write(coordinator, confirmedGroups(coordinator).getLast(), () -> {});
+                });
+    }
+
     /** Starts a node with an empty disk and a new identity. */
     public SimNode addNode(ShardGroupId id, String uri) {
-        SimGroup group = group(id);
+        SimGroup group = abandonedGroups.getOrDefault(uri, group(id));
         var node = new SimNode(this, group, uri, addedNodes++, settings(1_000));
         group.nodes.add(node);
         nodes.put(uri, node);
@@ -392,7 +471,7 @@ public final class Simulation {
         groups.forEach(SimGroup::checkInSyncMembers);
     }
 
-    SimGroup group(ShardGroupId id) {
+    public SimGroup group(ShardGroupId id) {
         return groups.stream().filter(group -> group.id.equals(id)).findFirst().orElseThrow();
     }
 
@@ -432,7 +511,14 @@ public final class Simulation {
             world.schedule(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
             return;
         }
-        metadata.propose(command, reply);
+        metadata.propose(
+                command,
+                response -> {
+                    // Otherwise, the leader that opens a group could never miss the opening.
+                    boolean lost =
+                            metadata.image().growth() != null && network.isCut("metadata", from);
+                    reply.accept(lost ? new SimMetadata.Reply.Unknown() : response);
+                });
     }
 
     /** Reads the metadata linearizably. */

@@ -31,6 +31,9 @@ public final class World {
         public long faults;
         public long promotions;
         public long skippedRounds; // rounds of a group that a host poll replaced
+        public long queries; // successful queries of all groups
+        public long additionalQueryRounds; // rounds for groups that appeared during a query
+        public long staleQueries; // queries that omitted a group under a documented exception
         long writesOverGroups;
         long partialWrites; // a subset of writesOverGroups
         long copiedDisks;

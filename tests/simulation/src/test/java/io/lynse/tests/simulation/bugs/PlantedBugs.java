@@ -111,6 +111,11 @@ final class PlantedBugs {
         ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
         ALL.put("retiredUnderOldFactor", PlacementBugs.RetiredUnderOldFactor::new);
         ALL.put("minimumStaysAtOne", PlacementBugs.MinimumStaysAtOne::new);
+        ALL.put("openWithoutEpoch", GrowthBugs.OpenWithoutEpoch::new);
+        ALL.put("queryListsOnce", GrowthBugs.QueryListsOnce::new);
+        ALL.put("confirmWithoutWrite", GrowthBugs.ConfirmWithoutWrite::new);
+        ALL.put("openGroupFormedAgain", GrowthBugs.OpenGroupFormedAgain::new);
+        ALL.put("lostGroupStaysForming", GrowthBugs.LostGroupStaysForming::new);
         ALL.put("leaderSkipsData", IdleBugs.LeaderSkipsData::new);
         ALL.put("slowIdlePoll", IdleBugs.SlowIdlePoll::new);
         ALL.put("digestIgnored", IdleBugs.DigestIgnored::new);

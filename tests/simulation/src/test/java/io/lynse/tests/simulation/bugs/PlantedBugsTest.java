@@ -129,6 +129,23 @@ class PlantedBugsTest {
                     arguments("memberNameReused", 2, "no false rollback is detected"),
                     arguments("retiredUnderOldFactor", 117, "no move lowers the in-sync count"),
                     arguments("minimumStaysAtOne", 8, "placement converges"),
+                    arguments(
+                            "openWithoutEpoch",
+                            9,
+                            "a query omits no group with an acknowledged write"),
+                    arguments(
+                            "queryListsOnce",
+                            9,
+                            "a query omits no group with an acknowledged write"),
+                    arguments(
+                            "confirmWithoutWrite",
+                            2,
+                            "a query omits no group with an acknowledged write"),
+                    arguments(
+                            "openGroupFormedAgain",
+                            3,
+                            "a group with an acknowledged write is never formed again"),
+                    arguments("lostGroupStaysForming", 42, "placement converges"),
                     arguments("leaderSkipsData", 2, "idle mode does not delay a failover"),
                     arguments("slowIdlePoll", 1, "a fault ends idle mode"),
                     arguments("digestIgnored", 6, "a fault ends idle mode"),

@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation.hosts;
 
+import io.lynse.metadata.Command;
 import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.SimNode;
 import io.lynse.tests.simulation.Simulation;
@@ -23,8 +24,13 @@ final class HostFaults {
         DIE,
         BREAK_MEMBER,
         JOIN,
-        DRAIN
+        DRAIN,
+        /** The host's image becomes outdated, while the host still reaches all members. */
+        CUT_METADATA
     }
+
+    private static final List<Kind> FORMING_FAULTS =
+            List.of(Kind.CRASH, Kind.ISOLATE, Kind.WIPE, Kind.DIE);
 
     /** The probability that a seed enables a kind (swarm testing). */
     private static final double KIND_PROBABILITY = 0.7;
@@ -43,6 +49,7 @@ final class HostFaults {
 
     private static final int LIVE_HOSTS_MAX = 5;
     private static final int FACTOR_MAX = 4;
+    private static final int REQUESTED_GROUPS_MAX = 6;
 
     /** Short enough that commands of the previous factor are often still in flight. */
     private static final long FACTOR_CORRECTION_MAX = 400 * World.MILLI;
@@ -54,6 +61,7 @@ final class HostFaults {
     private final World world;
     private final RandomSource random;
     private final RandomSource factorRandom;
+    private final RandomSource growthRandom;
     private final SimOperator operator;
     private final List<Kind> kinds = new ArrayList<>();
     private long diskLostAt = -DISK_LOSS_INTERVAL_MIN;
@@ -65,11 +73,13 @@ final class HostFaults {
         world = simulation.world;
         random = world.randomSource("host faults");
         factorRandom = world.randomSource("replication factor");
+        growthRandom = world.randomSource("growth faults");
         this.operator = operator;
     }
 
     void start() {
         for (Kind kind : Kind.values()) {
+            if (kind == Kind.CUT_METADATA && !cluster.grows()) continue;
             if (kind == Kind.JOIN || random.chance(KIND_PROBABILITY)) kinds.add(kind);
         }
         if (random.chance(0.4)) {
@@ -79,6 +89,43 @@ final class HostFaults {
         if (random.chance(0.4)) simulation.metadata.setUnknownFraction(random.fraction() * 0.2);
         world.schedule(FIRST_FAULT, this::injectPeriodically);
         if (factorRandom.chance(0.5)) scheduleFactorChange(FIRST_FAULT);
+        if (cluster.grows()) startGrowth();
+    }
+
+    /** Adds a host early, so that most runs open a group under faults. */
+    private void startGrowth() {
+        world.schedule(growthRandom.between(0, INTERVAL_MAX), cluster::addHost);
+        if (growthRandom.chance(0.3)) {
+            int groups = 2 + growthRandom.below(REQUESTED_GROUPS_MAX - 1);
+            world.schedule(
+                    growthRandom.between(FIRST_FAULT, DURATION_MAX),
+                    () -> operator.requestGroups(groups));
+        }
+        simulation.metadata.audit((command, _) -> {
+            if (command instanceof Command.UnderLease(_, var inner))
+                world.schedule(0, () -> disturbGrowth(inner));
+        });
+    }
+
+    /**
+     * The stages of a new group are short, so random faults rarely hit them. These faults begin
+     * before any host has received the command's result.
+     */
+    private void disturbGrowth(Command command) {
+        if (stopped) return;
+        switch (command) {
+            case Command.PlaceGroup place when growthRandom.chance(0.2) ->
+                    inject(
+                            pick(FORMING_FAULTS),
+                            cluster.host(place.host()),
+                            growthRandom.between(0, DURATION_MAX / 2));
+            case Command.OpenGroups _ when growthRandom.chance(0.7) ->
+                    inject(
+                            growthRandom.chance(0.5) ? Kind.ISOLATE : Kind.CUT_METADATA,
+                            pick(cluster.liveHosts()),
+                            growthRandom.between(0, DURATION_MAX / 2));
+            default -> {}
+        }
     }
 
     /** Ends all faults. Dead hosts stay dead. */
@@ -101,6 +148,12 @@ final class HostFaults {
         long duration =
                 random.between(
                         50 * World.MILLI, random.chance(0.5) ? DURATION_MAX : DURATION_MAX / 4);
+        inject(kind, host, duration);
+        world.schedule(random.between(0, INTERVAL_MAX), this::injectPeriodically);
+    }
+
+    private void inject(Kind kind, SimHost host, long duration) {
+        if (host.isDead()) return;
         world.counts.faults++;
         world.trace(
                 63,
@@ -112,11 +165,6 @@ final class HostFaults {
                                 + " for "
                                 + duration / World.MILLI
                                 + " ms");
-        inject(kind, host, duration);
-        world.schedule(random.between(0, INTERVAL_MAX), this::injectPeriodically);
-    }
-
-    private void inject(Kind kind, SimHost host, long duration) {
         switch (kind) {
             case CRASH -> crash(host, duration);
             case CRASH_MANY -> {
@@ -134,6 +182,7 @@ final class HostFaults {
                 cluster.liveHosts()
                         .forEach(other -> cut(host, other.coordinator.address, duration, bothWays));
             }
+            case CUT_METADATA -> cut(host, METADATA, duration, true);
             case CUT_LINK ->
                     cut(
                             host,

@@ -47,6 +47,10 @@ public final class HostSimulation {
         int forgotten;
         int factorsRaised;
         int factorsLowered;
+        int groupsAdded;
+        int groupsFormedAgain;
+        int groupRequests;
+        int openings;
         int disksLost;
         int broken; // a subset of disksLost
     }
@@ -61,21 +65,27 @@ public final class HostSimulation {
         int replicationFactor = random.chance(0.1) ? 1 : 2 + random.below(2);
         int seedCount = random.chance(0.15) ? 1 + random.below(2) : 3 + random.below(2);
         int groups = 2 + random.below(3);
+        RandomSource growthRandom = world.randomSource("growth");
+        boolean grows = growthRandom.chance(bug.growthProbability());
+        if (grows) {
+            seedCount = 1 + growthRandom.below(3);
+            groups = seedCount;
+        }
         List<HostImage> seeds =
                 IntStream.rangeClosed(1, seedCount)
                         .mapToObj(number -> SimHost.describe("h" + number, 0))
                         .toList();
         List<String> addresses =
                 seeds.stream().map(seed -> SimNetwork.addressOf(seed.uri())).toList();
+        FormatLevel level = grows ? FormatLevel.GROWING_GROUPS : FormatLevel.RESHARDING;
+        ClusterImage initial =
+                ClusterImage.initial("simulated", 8, groups, replicationFactor, addresses, seeds)
+                        .apply(new MetadataRecord.FormatLevelRaised(level.number()));
         simulation =
                 new Simulation(
                         world,
                         bug,
-                        ClusterImage.initial(
-                                        "simulated", 8, groups, replicationFactor, addresses, seeds)
-                                .apply(
-                                        new MetadataRecord.FormatLevelRaised(
-                                                FormatLevel.RESHARDING.number())),
+                        grows ? initial.growing() : initial,
                         idle && random.chance(0.3) ? 0 : CLIENTS,
                         idle);
         checks = new PlacementChecks(this);
@@ -187,6 +197,10 @@ public final class HostSimulation {
                 .filter(host -> host.isRunning() && host.coordinator.equals(leader))
                 .findFirst()
                 .map(SimHost::placement);
+    }
+
+    boolean grows() {
+        return simulation.metadata.image().growth() != null;
     }
 
     int replicationFactor() {

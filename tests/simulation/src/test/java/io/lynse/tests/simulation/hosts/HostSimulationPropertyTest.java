@@ -34,6 +34,8 @@ class HostSimulationPropertyTest {
         assertThat(totals.get("members deleted")).isGreaterThan(SEEDS / 2);
         assertThat(totals.get("factors raised")).isPositive();
         assertThat(totals.get("factors lowered")).isPositive();
+        assertThat(totals.get("openings")).isPositive();
+        assertThat(totals.get("additional query rounds")).isPositive();
     }
 
     @Test
@@ -87,6 +89,14 @@ class HostSimulationPropertyTest {
             count("hosts forgotten", run.statistics.forgotten);
             count("factors raised", run.statistics.factorsRaised);
             count("factors lowered", run.statistics.factorsLowered);
+            count("growing clusters", run.grows() ? 1 : 0);
+            count("groups added", run.statistics.groupsAdded);
+            count("groups formed again", run.statistics.groupsFormedAgain);
+            count("group requests", run.statistics.groupRequests);
+            count("openings", run.statistics.openings);
+            count("queries", run.simulation.world.counts.queries);
+            count("additional query rounds", run.simulation.world.counts.additionalQueryRounds);
+            count("stale queries", run.simulation.world.counts.staleQueries);
             count("members broken", run.statistics.broken);
             count("disks lost", run.statistics.disksLost);
             count("forced promotions", run.simulation.world.counts.forcedPromotions);

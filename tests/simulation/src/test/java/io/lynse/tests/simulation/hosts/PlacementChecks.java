@@ -3,10 +3,12 @@ package io.lynse.tests.simulation.hosts;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.Growth;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.tests.oracle.Violation;
 import io.lynse.tests.simulation.SimNode;
 import io.lynse.tests.simulation.Simulation;
@@ -58,9 +60,31 @@ final class PlacementChecks {
                 else cluster.statistics.factorsLowered++;
                 simulation.groups.forEach(group -> group.lowerMinimum(minimum));
             }
+            case Command.PlaceGroup place -> onGroupPlaced(place.group(), before);
+            case Command.RequestGroups _ -> cluster.statistics.groupRequests++;
+            case Command.OpenGroups _ -> {
+                cluster.statistics.openings++;
+                for (ShardGroupImage group : before.openGroups())
+                    checkInSyncCount(group, after, Integer.MAX_VALUE);
+            }
             case Command.ForgetHost _ -> cluster.statistics.forgotten++;
             default -> {}
         }
+    }
+
+    private void onGroupPlaced(ShardGroupId id, ClusterImage before) {
+        if (!before.groups().containsKey(id)) {
+            cluster.statistics.groupsAdded++;
+            simulation.addGroup(id);
+            return;
+        }
+        cluster.statistics.groupsFormedAgain++;
+        if (simulation.group(id).hasAcknowledgedWrite()) {
+            throw new Violation(
+                    "a group with an acknowledged write is never formed again",
+                    before.group(id).toString());
+        }
+        simulation.formAgain(before.group(id));
     }
 
     /** Checks a member that its host is about to delete. */
@@ -111,6 +135,8 @@ final class PlacementChecks {
     /** Returns why the placement is not final yet, or empty if it has converged. */
     Optional<String> pendingWork() {
         ClusterImage image = simulation.metadata.image();
+        Optional<String> growth = pendingGrowth(image);
+        if (growth.isPresent()) return growth;
         for (ShardGroupImage group : image.groups().values()) {
             if (group.members().size() != cluster.replicationFactor()
                     || group.activeMembers().size() != cluster.replicationFactor()) {
@@ -145,5 +171,17 @@ final class PlacementChecks {
         Optional<SimPlacementLoop> leader = cluster.leader();
         if (leader.isEmpty()) return Optional.of("there is no leader");
         return leader.get().decide().stream().findFirst().map(action -> "pending " + action);
+    }
+
+    private Optional<String> pendingGrowth(ClusterImage image) {
+        Growth growth = image.growth();
+        if (growth == null) return Optional.empty();
+        if (growth.confirmed() < Math.max(image.groups().size(), growth.requested()))
+            return Optional.of(growth + " with " + image.groups().values());
+        for (HostImage host : HostSimulation.topology(image).hosts().values()) {
+            if (image.openGroups().stream().noneMatch(group -> host.hosts(group.primary().uri())))
+                return Optional.of(host.name() + " leads no group");
+        }
+        return Optional.empty();
     }
 }

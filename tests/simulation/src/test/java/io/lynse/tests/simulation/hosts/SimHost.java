@@ -122,10 +122,16 @@ final class SimHost {
         simulation.removeNode(node);
     }
 
-    /** Returns whether each group on this host has all committed writes on another host. */
+    /**
+     * Returns whether each group on this host is forming, or has all committed writes on another
+     * host.
+     */
     boolean canLoseDisk() {
+        ClusterImage image = simulation.metadata.image();
         return simulation.world.now() - registerSentAt > COMMAND_DELAY_MAX
-                && members().stream().allMatch(node -> node.group.hasIntactPeer(node));
+                && members().stream()
+                        .allMatch(node ->
+                                image.isForming(node.group.id) || node.group.hasIntactPeer(node));
     }
 
     /** Restarts a stopped host. It applies its cached image before any newer one. */

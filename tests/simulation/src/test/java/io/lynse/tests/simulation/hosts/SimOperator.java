@@ -72,6 +72,11 @@ final class SimOperator {
         }
     }
 
+    /** Requests groups, as a wide collection does. Does nothing if there is no leader. */
+    void requestGroups(int groups) {
+        cluster.leader().ifPresent(leader -> leader.propose(new Command.RequestGroups(groups)));
+    }
+
     /**
      * Forces a promotion in each group that a lost disk has blocked for some time. All live hosts
      * must be running.
@@ -80,6 +85,8 @@ final class SimOperator {
         long now = cluster.simulation.world.now();
         SimCoordinator leader = cluster.simulation.leader();
         for (SimGroup group : cluster.simulation.groups) {
+            // A forming group must recover without an operator.
+            if (cluster.simulation.metadata.image().isForming(group.id)) continue;
             Optional<SimNode> survivor = memberToForce(group);
             if (survivor.isEmpty()) {
                 blockedSince.remove(group.id);

@@ -117,9 +117,7 @@ final class SimPlacementLoop {
 
     private void runOnce() {
         HostSimulation.topology(coordinator.image()).hosts().values().forEach(this::poll);
-        timeouts =
-                timeouts.observe(
-                        unresponsiveMembers(), coordinator.nanos() * MEMBER_TIMEOUT_SPEEDUP);
+        timeouts = timeouts.observe(stalledMembers(), coordinator.nanos() * MEMBER_TIMEOUT_SPEEDUP);
         if (coordinator.leaderEpoch().isEmpty()) return;
         long now = coordinator.nanos();
         startedAt.values().removeIf(start -> now - start > RETRY_BACKOFF);
@@ -128,8 +126,8 @@ final class SimPlacementLoop {
         }
     }
 
-    /** Returns the members that do not respond to probes although their hosts are up. */
-    private Set<String> unresponsiveMembers() {
+    /** Returns the members on running hosts that do not respond, or block a forming group. */
+    private Set<String> stalledMembers() {
         ClusterImage image = coordinator.image();
         var uris = new HashSet<String>();
         for (ShardGroupImage group : image.groups().values()) {
@@ -142,6 +140,12 @@ final class SimPlacementLoop {
                         .ifPresent(_ -> uris.add(member.uri()));
             }
         }
+        if (image.formingGroups().isEmpty()) return uris;
+        PlacementView view = view();
+        view.members().stream()
+                .filter(member ->
+                        member.blocksForming() && view.livenessOf(member.host()) == HostLiveness.UP)
+                .forEach(member -> uris.add(member.uri()));
         return uris;
     }
 
@@ -181,7 +185,10 @@ final class SimPlacementLoop {
                     propose(new Command.PlaceGroup(group, host, version));
             case PlacementAction.OpenGroups(int count) -> propose(new Command.OpenGroups(count, 0));
             case PlacementAction.ConfirmGroups(int count) ->
-                    propose(new Command.ConfirmGroups(count));
+                    cluster.simulation.write(
+                            coordinator,
+                            cluster.simulation.groups.getFirst(),
+                            () -> propose(new Command.ConfirmGroups(count)));
             case PlacementAction.MovePrimary(var id, String uri) -> {
                 ShardGroupImage group = coordinator.image().group(id);
                 group.activeMembers().stream()
