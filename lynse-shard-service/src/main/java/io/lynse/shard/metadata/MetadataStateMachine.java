@@ -57,7 +57,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataStateMachine.class);
 
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final SimpleStateMachineStorage storage = new RaftSnapshotStorage();
     private static final int CACHED_REPLIES_MAX = 4096;
 
     private final ImageHistory history;
