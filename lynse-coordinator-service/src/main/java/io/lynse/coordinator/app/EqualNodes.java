@@ -54,7 +54,10 @@ public class EqualNodes {
 
     @Bean
     InitializingBean coordinatorLivenessFromHostPolls(
-            LeaseElector lease, HostMonitor monitor, MetadataAuthority authority) {
+            LeaseElector lease,
+            HostMonitor monitor,
+            MetadataAuthority authority,
+            ClusterHealth health) {
         Predicate<String> responds =
                 name ->
                         Optional.ofNullable(authority.image().topology())
@@ -62,7 +65,7 @@ public class EqualNodes {
                                 .flatMap(monitor::status)
                                 .filter(HostStatus::acceptsRareAnnouncements)
                                 .isPresent();
-        return () -> lease.useHostPolls(responds);
+        return () -> lease.useHostPolls(responds, health::isIdle);
     }
 
     @Bean(initMethod = "start")

@@ -59,6 +59,11 @@ public final class ClusterHealth {
         return idleDetector;
     }
 
+    /** Returns whether the cluster is {@linkplain IdleDetector idle} now. */
+    public boolean isIdle() {
+        return idleDetector.isIdle(System.nanoTime());
+    }
+
     public void put(NodeStatus status) {
         NodeReport report = status.report();
         // Before the format level, which shows PrimaryClaims that the member has reported.

@@ -7,6 +7,8 @@ import io.lynse.metadata.LeaseImage;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -53,6 +55,14 @@ public final class LeaseCore {
             return new Settings(
                     duration, duration.dividedBy(5), third.compareTo(second) < 0 ? third : second);
         }
+
+        /**
+         * Returns the interval between renewals in an idle cluster, where they are almost the only
+         * Raft commits. Half of the holder's validity remains for a slow renewal.
+         */
+        Duration idleRenewal() {
+            return Collections.max(List.of(renewal, duration.minus(margin).dividedBy(2)));
+        }
     }
 
     private record Request(Command command, long sentAtNanos) {}
@@ -69,6 +79,7 @@ public final class LeaseCore {
     private @Nullable Request request;
     private LeaseEpoch releasedEpoch = LeaseEpoch.NONE;
     private long abstainUntil;
+    private Duration renewal;
 
     public LeaseCore(Settings settings, LeaseImage.Holder self, long now) {
         this(settings, self, null, now);
@@ -92,6 +103,15 @@ public final class LeaseCore {
         validUntil = now;
         renewedAtNanos = now;
         abstainUntil = now;
+        renewal = settings.renewal();
+    }
+
+    /**
+     * Selects the interval between renewals. A longer interval delays no takeover, because a lease
+     * expires one duration after its last renewal.
+     */
+    void setIdle(boolean idle) {
+        renewal = idle ? settings.idleRenewal() : settings.renewal();
     }
 
     /** Records the lease from a watched image or a proposal result. */
@@ -139,7 +159,7 @@ public final class LeaseCore {
         if (request != null) return Optional.empty();
         Command command;
         if (heldLease(now).isPresent()) {
-            if (now - renewedAtNanos < settings.renewal().toNanos()) return Optional.empty();
+            if (now - renewedAtNanos < renewal.toNanos()) return Optional.empty();
             command = new Command.RenewLease(self, held);
         } else {
             // There is no need to wait for a released lease, or for this process's own lease after
@@ -158,7 +178,7 @@ public final class LeaseCore {
      */
     long nanosUntilDue(long now) {
         if (heldLease(now).isPresent())
-            return Math.min(renewedAtNanos + settings.renewal().toNanos() - now, validUntil - now);
+            return Math.min(renewedAtNanos + renewal.toNanos() - now, validUntil - now);
         return activeLease(now)
                 .filter(lease -> !lease.holder().equals(self))
                 .map(lease -> settings.duration().toNanos() - lease.ageNanos())

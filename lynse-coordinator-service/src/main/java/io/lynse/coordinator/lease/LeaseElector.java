@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -62,6 +63,9 @@ public final class LeaseElector implements Leadership, AutoCloseable {
 
     @GuardedBy("this")
     private @Nullable Command release; // proposed before any other command
+
+    @GuardedBy("this")
+    private BooleanSupplier clusterIsIdle = () -> false;
 
     @GuardedBy("this")
     private boolean closing;
@@ -122,12 +126,16 @@ public final class LeaseElector implements Leadership, AutoCloseable {
     }
 
     /**
-     * Replaces most announcements with the host polls of equal nodes.
+     * Replaces most announcements with the host polls of equal nodes, and renews the lease less
+     * often while these polls show an idle cluster.
      *
      * @param hostResponds tests whether the host of a coordinator id responds to polls and accepts
      *     rare announcements; must not block
+     * @param clusterIsIdle must not block
      */
-    public synchronized void useHostPolls(Predicate<String> hostResponds) {
+    public synchronized void useHostPolls(
+            Predicate<String> hostResponds, BooleanSupplier clusterIsIdle) {
+        this.clusterIsIdle = clusterIsIdle;
         liveness.useHostPolls(hostResponds);
     }
 
@@ -265,6 +273,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
             release = null;
             return Optional.of(command);
         }
+        core.setIdle(clusterIsIdle.getAsBoolean());
         boolean isLeader = core.heldLease(now).isPresent();
         if (liveness.tryAnnounce(now, isLeader)) {
             return Optional.of(

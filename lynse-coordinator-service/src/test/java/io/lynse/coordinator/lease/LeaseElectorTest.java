@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -136,6 +137,44 @@ class LeaseElectorTest {
         // Over 15 s, expect one renewal per second and three announcements per lease from the
         // standby.
         assertThat(metadata.commands().size() - before).isBetween(20, 25);
+    }
+
+    @Test
+    void idleClusterHalvesTheRenewals() {
+        var idle = new AtomicBoolean(true);
+        c1.useHostPolls(_ -> true, idle::get);
+        pollUntilIdle(c1);
+
+        assertThat(proposalsInSeconds(20)).isEqualTo(10);
+        idle.set(false);
+        assertThat(proposalsInSeconds(20)).isEqualTo(20);
+        assertThat(c1.heldLease()).contains(FIRST);
+    }
+
+    @Test
+    void idleClusterDelaysNoTakeover() {
+        c1.useHostPolls(_ -> true, () -> true);
+        c2.useHostPolls(_ -> true, () -> true);
+        pollUntilIdle(c1, c2);
+
+        advanceSeconds(2);
+        pollUntilIdle(c1, c2);
+        advanceSeconds(4.5);
+        pollUntilIdle(c2);
+        assertThat(c2.heldLease()).isEmpty();
+
+        advanceSeconds(0.5);
+        pollUntilIdle(c2);
+        assertThat(c2.heldLease()).contains(FIRST.next());
+    }
+
+    private int proposalsInSeconds(int seconds) {
+        int before = metadata.commands().size();
+        for (int step = 0; step < 4 * seconds; step++) {
+            advanceSeconds(0.25);
+            pollUntilIdle(c1);
+        }
+        return metadata.commands().size() - before;
     }
 
     /** The lease expires although the controller is never polled. */
