@@ -54,6 +54,15 @@ public final class AlertLoop implements AutoCloseable {
     /** Reports the role of this process without blocking. */
     public interface RoleSource {
         Role role();
+
+        /**
+         * Returns whether the store is idle, so that a process without rules need not read it. A
+         * write or a change of the leader must make the result false within about a second, and for
+         * longer than the five seconds between two refreshes.
+         */
+        default boolean isStoreIdle() {
+            return false;
+        }
     }
 
     /** Lists an evaluation among the running queries, so that an operator can see and cancel it. */
@@ -74,7 +83,10 @@ public final class AlertLoop implements AutoCloseable {
     private volatile Map<String, SavedRule> rules = Map.of();
     private volatile AlertHealth health = AlertHealth.HEALTHY;
     private volatile boolean storeFails;
-    private long ticks; // Only the task's thread uses this field.
+
+    // Only the task's thread uses these fields.
+    private long ticks;
+    private boolean isCurrent; // whether the last access to the store was a successful refresh
 
     public AlertLoop(
             AlertStore store,
@@ -110,11 +122,12 @@ public final class AlertLoop implements AutoCloseable {
         task.start();
     }
 
-    private void tick() {
+    void tick() {
         boolean refreshes = ticks++ % TICKS_PER_REFRESH == 0;
         Role role = roles.role();
         if (role != Role.LEADER) runners.clear();
         if (role == Role.NONE) {
+            isCurrent = false;
             health = AlertHealth.HEALTHY;
             storeFails = false;
         } else if (role == Role.LEADER) {
@@ -136,6 +149,10 @@ public final class AlertLoop implements AutoCloseable {
 
     /** After a failure, the known rules keep running, so that they report the outage. */
     private void synchronize(Role role, boolean refreshes) {
+        boolean hasNoWork =
+                rules.isEmpty() && runners.isEmpty() && health.equals(AlertHealth.HEALTHY);
+        if (isCurrent && hasNoWork && roles.isStoreIdle()) return;
+        isCurrent = false;
         Deadline deadline = Deadline.after(STORE_TIMEOUT);
         try {
             rules = store.rules(deadline);
@@ -148,6 +165,7 @@ public final class AlertLoop implements AutoCloseable {
                 health = store.health(deadline);
             }
             storeFails = false;
+            isCurrent = true;
         } catch (RuntimeException failed) {
             if (task.isClosed() || storeFails || (rules.isEmpty() && destinations.isEmpty()))
                 return;

@@ -18,13 +18,18 @@ import java.util.TreeMap;
 /** Saved objects in a map, with failures on demand. */
 final class InMemoryObjects implements SavedObjectStorage {
     final NavigableMap<String, ByteBuffer> values = new TreeMap<>();
+    int reads;
     int writes;
+    boolean rejectsReads;
     boolean rejectsWrites;
     boolean losesResponses;
 
     @Override
     public Optional<ByteBuffer> read(
             String key, BlobRange range, RequestMemory memory, Deadline deadline) {
+        reads++;
+        if (rejectsReads)
+            throw new LynseException(new LynseError.Unavailable("no primary", Duration.ZERO));
         return Optional.ofNullable(values.get(key));
     }
 

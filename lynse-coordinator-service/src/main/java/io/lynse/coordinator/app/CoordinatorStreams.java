@@ -100,14 +100,24 @@ class CoordinatorStreams {
             MetadataAuthority authority,
             ClusterHealth health,
             AlertSettings settings) {
-        return () -> {
-            boolean used =
-                    settings.hasDestination()
-                            || health.hasStreams()
-                            || authority.image().formatLevel()
-                                    >= FormatLevel.LOG_LIFECYCLE.number();
-            if (!used || restores.progress().isPresent()) return AlertLoop.Role.NONE;
-            return lease.heldLease().isPresent() ? AlertLoop.Role.LEADER : AlertLoop.Role.STANDBY;
+        return new AlertLoop.RoleSource() {
+            @Override
+            public AlertLoop.Role role() {
+                boolean used =
+                        settings.hasDestination()
+                                || health.hasStreams()
+                                || authority.image().formatLevel()
+                                        >= FormatLevel.LOG_LIFECYCLE.number();
+                if (!used || restores.progress().isPresent()) return AlertLoop.Role.NONE;
+                return lease.heldLease().isPresent()
+                        ? AlertLoop.Role.LEADER
+                        : AlertLoop.Role.STANDBY;
+            }
+
+            @Override
+            public boolean isStoreIdle() {
+                return health.isIdle();
+            }
         };
     }
 
