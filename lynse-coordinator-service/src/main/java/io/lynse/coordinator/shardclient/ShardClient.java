@@ -139,6 +139,7 @@ public final class ShardClient {
     private final NodeTransports transports;
     private final @Nullable LocalChannels local;
     private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
+    private final HostClient host;
     private final NodeCalls calls;
     private final LocalReads localReads;
     private final DeclarationSender declarations;
@@ -148,6 +149,7 @@ public final class ShardClient {
      */
     ShardClient(NodeAddress address, NodeTransports transports, @Nullable LocalChannels local) {
         this.local = local;
+        host = new HostClient(address.process(), transports.grpc(), polledOwner);
         this.address = address;
         this.transports = transports;
         this.calls = new NodeCalls(address, transports);
@@ -848,6 +850,6 @@ public final class ShardClient {
     }
 
     HostClient host() {
-        return new HostClient(address.process(), transports.grpc(), polledOwner);
+        return host;
     }
 }

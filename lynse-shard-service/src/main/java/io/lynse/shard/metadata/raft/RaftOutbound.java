@@ -5,8 +5,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
+import io.lynse.net.RequestStream;
+import io.lynse.net.UnaryResponse;
 import io.lynse.wire.v1.RaftExchangeGrpc;
-import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeBlockingStub;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeStub;
 import io.lynse.wire.v1.RaftMessage;
 
@@ -36,12 +37,13 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /**
  * Sends the elections, log appends and reads of Ratis to the other owners. One batch per follower
@@ -57,6 +59,9 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     /** A larger batch gets proportionally more time. */
     private static final int APPEND_BYTES_PER_TIMEOUT = 2 << 20;
+
+    /** A {@link RequestStream} can send a batch twice, which is cheap only for a small one. */
+    private static final int STREAMED_BYTES_MAX = 4 << 10;
 
     private final SharedPortRpc type;
     private final SharedPortRpc.Link link;
@@ -123,18 +128,25 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 vote.getServerRequest(),
                 vote,
                 timeoutMillis,
-                RaftExchangeBlockingStub::requestVote,
+                RaftExchangeStub::requestVote,
                 RequestVoteReplyProto.parser());
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto append)
             throws IOException {
-        return call(
-                append.getServerRequest(),
-                append,
-                timeoutMillis * (1 + append.getSerializedSize() / APPEND_BYTES_PER_TIMEOUT),
-                RaftExchangeBlockingStub::appendEntries,
+        RaftRpcRequestProto header = append.getServerRequest();
+        int bytes = append.getSerializedSize();
+        Duration timeout =
+                Duration.ofMillis(timeoutMillis * (1 + bytes / APPEND_BYTES_PER_TIMEOUT));
+        RequestStream<RaftMessage, RaftMessage> appends =
+                link.channels().appendsTo(addressOf(header));
+        RaftMessage message = SharedPortRpc.wrap(append);
+        return await(
+                header,
+                bytes <= STREAMED_BYTES_MAX
+                        ? appends.send(message, timeout)
+                        : appends.sendUnary(message, timeout),
                 AppendEntriesReplyProto.parser());
     }
 
@@ -145,7 +157,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 chunk.getServerRequest(),
                 chunk,
                 timeoutMillis * RAFT_SNAPSHOT_TIMEOUT_FACTOR,
-                RaftExchangeBlockingStub::installSnapshot,
+                RaftExchangeStub::installSnapshot,
                 InstallSnapshotReplyProto.parser());
     }
 
@@ -156,7 +168,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 start.getServerRequest(),
                 start,
                 timeoutMillis,
-                RaftExchangeBlockingStub::startLeaderElection,
+                RaftExchangeStub::startLeaderElection,
                 StartLeaderElectionReplyProto.parser());
     }
 
@@ -186,30 +198,45 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     }
 
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
+        return link.channels().channelTo(addressOf(header));
+    }
+
+    private String addressOf(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
         if (address == null) {
             throw unreachable(header, "the address of the metadata owner is unknown");
         }
-        return link.channels().channelTo(address);
+        return address;
     }
 
     private <R> R call(
             RaftRpcRequestProto header,
             MessageLite request,
             long millis,
-            BiFunction<RaftExchangeBlockingStub, RaftMessage, RaftMessage> method,
+            AsyncMethod method,
             Parser<R> parser)
             throws IOException {
-        ManagedChannel channel = channelTo(header);
+        var stub =
+                RaftExchangeGrpc.newStub(channelTo(header))
+                        .withExecutor(Runnable::run)
+                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+        var response = new UnaryResponse<RaftMessage>();
+        method.apply(stub, SharedPortRpc.wrap(request), response);
+        return await(header, response.future(), parser);
+    }
+
+    private <R> R await(
+            RaftRpcRequestProto header, CompletableFuture<RaftMessage> response, Parser<R> parser)
+            throws IOException {
         try {
-            var stub =
-                    RaftExchangeGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
-            RaftMessage reply = method.apply(stub, SharedPortRpc.wrap(request));
+            RaftMessage reply = response.get();
             failures.onSuccess(header.getReplyId().toStringUtf8());
             return SharedPortRpc.unwrap(parser, reply);
-        } catch (StatusRuntimeException failed) {
-            throw failure(header, channel, failed);
+        } catch (ExecutionException failed) {
+            throw failure(header, channelTo(header), Status.fromThrowable(failed));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted during a call to a metadata owner");
         }
     }
 
@@ -243,7 +270,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                     public void onError(Throwable failed) {
                         future.completeExceptionally(
                                 failed instanceof StatusRuntimeException status
-                                        ? failure(header, channel, status)
+                                        ? failure(header, channel, status.getStatus())
                                         : failed);
                     }
 
@@ -258,15 +285,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
      * any other IOException. The channel's backoff is reset, because it could otherwise delay
      * reconnecting to a restarted owner by up to two minutes.
      */
-    private IOException failure(
-            RaftRpcRequestProto header, ManagedChannel channel, StatusRuntimeException failed) {
-        if (failed.getCause() instanceof InterruptedException
-                || Thread.currentThread().isInterrupted()) {
-            var interrupted = new InterruptedIOException(failed.getMessage());
-            interrupted.initCause(failed);
-            return interrupted;
-        }
-        Status status = failed.getStatus();
+    private IOException failure(RaftRpcRequestProto header, ManagedChannel channel, Status status) {
         if (status.getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
         return unreachable(header, GrpcErrors.describe(status));
     }

@@ -99,7 +99,8 @@ class HostFormationIT {
         Node seed = listen("a", 0, List.of(address(0)), ALL_ROLES);
         seed.clients
                 .host("grpc://" + address(0))
-                .poll("old-cluster", List.of(), false, Deadline.after(TIMEOUT));
+                .poll("old-cluster", List.of(), false, Deadline.after(TIMEOUT))
+                .join();
 
         assertThatThrownBy(() ->
                         HostBootstrap.resolve(
