@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
 /** Windows of ids that an entry has enlarged. */
@@ -184,7 +185,7 @@ class LargeIdWindowIT {
     void aChecksumReportsATruncatedFile() throws IOException {
         Files.write(commitFile(), new byte[0]);
 
-        try (var view = node.dataset().checksumView()) {
+        try (var view = Objects.requireNonNull(node.dataset().checksumView())) {
             assertThat(view.compute()).isNull();
         }
 
