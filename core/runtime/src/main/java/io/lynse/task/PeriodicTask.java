@@ -81,7 +81,6 @@ public final class PeriodicTask implements AutoCloseable {
     /** Returns the failing tasks of this process, by name. Never blocks. */
     public static List<TaskFailure> failures() {
         return STARTED.stream()
-                .filter(task -> !task.latestErrors.isEmpty())
                 .flatMap(task -> task.latestErrors.values().stream().map(task::failure))
                 .distinct()
                 .sorted(Comparator.comparing(TaskFailure::task))

@@ -8,6 +8,7 @@ import io.lynse.coordinator.health.IdleDetector;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.SettingsReportJson;
+import io.lynse.coordinator.shardclient.FanOut;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.control.HostClient;
 import io.lynse.coordinator.shardclient.control.HostStatus;
@@ -43,11 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 
 /**
@@ -272,7 +269,7 @@ public final class HostMonitor implements AutoCloseable {
         Map<String, HostImage> hosts = PlacementView.topologyOf(image).hosts();
         contacts.keySet().retainAll(hosts.keySet());
         List<String> voters = isRaftLeader(hosts.get(ownName)) ? authority.owners() : List.of();
-        new Round(image.clusterId(), voters).run(hosts.values());
+        FanOut.callAll(hosts.values(), host -> update(host, image.clusterId(), voters));
         updateIdleDetector(image, hosts.values());
         if (idleDetector().isIdle(System.nanoTime()) && timeouts.sinceNanos().isEmpty()) return;
         PlacementView view = view(image);
@@ -339,93 +336,49 @@ public final class HostMonitor implements AutoCloseable {
                         .isPresent();
     }
 
-    /**
-     * One poll of every host. The polling thread records each result as it arrives, so a hung host
-     * delays no other.
-     */
-    private final class Round {
-        private record Poll(
-                HostImage host,
-                HostContact before,
-                IdleDetector.Attempt attempt,
-                CompletableFuture<HostStatus> response) {}
-
-        private final String clusterId;
-        private final List<String> voters;
-        private final BlockingQueue<Poll> completed = new LinkedBlockingQueue<>();
-        private int pending;
-
-        Round(String clusterId, List<String> voters) {
-            this.clusterId = clusterId;
-            this.voters = voters;
-        }
-
-        void run(Collection<HostImage> hosts) {
-            hosts.forEach(host -> start(host, contact(host).orElseGet(() -> firstContact(host))));
-            try {
-                for (; pending > 0; pending--) finish(completed.take());
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        private void start(HostImage host, HostContact before) {
-            IdleDetector.Attempt attempt =
-                    idleDetector().nextAttempt(pollTimeout, System.nanoTime());
-            HostClient client = shards.host(host.uri());
-            Deadline deadline = Deadline.after(attempt.timeout());
-            var poll =
-                    new Poll(
-                            host,
-                            before,
-                            attempt,
-                            client.poll(clusterId, voters, attempt.replacesProbes(), deadline));
-            pending++;
-            var _ = poll.response().whenComplete((_, _) -> completed.add(poll));
-        }
-
-        private void finish(Poll poll) {
-            try {
-                update(poll, contactAfter(poll, poll.response().join()));
-            } catch (CompletionException failed) {
-                if (!(failed.getCause() instanceof LynseException failure)) throw failed;
-                if (idleDetector().recordFailure(poll.attempt())) {
-                    start(poll.host(), poll.before());
-                } else {
-                    update(poll, failed(poll, failure.error().message(), failure.error().code()));
-                }
-            }
-        }
-
-        private HostContact contactAfter(Poll poll, HostStatus status) {
-            if (!status.nodeId().equals(poll.host().nodeId())) {
-                return failed(
-                        poll,
-                        "a node with another data directory responds at this address",
+    private HostContact update(HostImage host, String clusterId, List<String> voters) {
+        var first =
+                new HostContact(
+                        host.nodeId(),
+                        System.nanoTime(),
+                        HostLiveness.JOINING,
+                        null,
+                        "",
                         ReasonCode.NONE);
-            }
-            return new HostContact(
-                    status.nodeId(),
-                    System.nanoTime(),
-                    livenessOf(status, clusterId),
-                    status,
-                    "",
-                    ReasonCode.NONE);
-        }
-
-        private HostContact failed(Poll poll, String reason, ReasonCode code) {
-            return poll.before().failed(reason, code, settings, detectionTime);
-        }
-
-        private void update(Poll poll, HostContact after) {
-            contacts.put(poll.host().name(), after);
-            if (after.liveness() != poll.before().liveness()) logChange(poll.host(), after);
-        }
+        HostContact before = contact(host).orElse(first);
+        HostContact after = poll(host, clusterId, voters, before);
+        contacts.put(host.name(), after);
+        if (after.liveness() != before.liveness()) logChange(host, after);
+        return after;
     }
 
-    private static HostContact firstContact(HostImage host) {
+    private HostContact poll(
+            HostImage host, String clusterId, List<String> voters, HostContact before) {
+        IdleDetector.Attempt attempt = idleDetector().nextAttempt(pollTimeout, System.nanoTime());
+        HostStatus status;
+        try {
+            HostClient client = shards.host(host.uri());
+            Deadline deadline = Deadline.after(attempt.timeout());
+            status = client.poll(clusterId, voters, attempt.replacesProbes(), deadline);
+        } catch (LynseException failure) {
+            if (idleDetector().recordFailure(attempt)) return poll(host, clusterId, voters, before);
+            return before.failed(
+                    failure.error().message(), failure.error().code(), settings, detectionTime);
+        }
+        if (!status.nodeId().equals(host.nodeId())) {
+            return before.failed(
+                    "a node with another data directory responds at this address",
+                    ReasonCode.NONE,
+                    settings,
+                    detectionTime);
+        }
         return new HostContact(
-                host.nodeId(), System.nanoTime(), HostLiveness.JOINING, null, "", ReasonCode.NONE);
+                host.nodeId(),
+                System.nanoTime(),
+                livenessOf(status, clusterId),
+                status,
+                "",
+                ReasonCode.NONE);
     }
 
     private static HostLiveness livenessOf(HostStatus status, String clusterId) {

@@ -139,7 +139,6 @@ public final class ShardClient {
     private final NodeTransports transports;
     private final @Nullable LocalChannels local;
     private final PolledOwnerState polledOwner = new PolledOwnerState(System.nanoTime());
-    private final HostClient host;
     private final NodeCalls calls;
     private final LocalReads localReads;
     private final DeclarationSender declarations;
@@ -149,7 +148,6 @@ public final class ShardClient {
      */
     ShardClient(NodeAddress address, NodeTransports transports, @Nullable LocalChannels local) {
         this.local = local;
-        host = new HostClient(address.process(), transports.grpc(), polledOwner);
         this.address = address;
         this.transports = transports;
         this.calls = new NodeCalls(address, transports);
@@ -850,6 +848,6 @@ public final class ShardClient {
     }
 
     HostClient host() {
-        return host;
+        return new HostClient(address.process(), transports.grpc(), polledOwner);
     }
 }

@@ -15,7 +15,6 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.page.RowSource;
 import io.lynse.model.request.Deadline;
-import io.lynse.shard.grpc.control.HeartbeatService;
 import io.lynse.shard.grpc.control.HostDescription;
 import io.lynse.shard.grpc.control.HostService;
 import io.lynse.shard.grpc.control.OwnerService;
@@ -23,13 +22,10 @@ import io.lynse.shard.grpc.transport.ApiKeyInterceptor;
 import io.lynse.shard.grpc.transport.ConnectionLimiter;
 import io.lynse.shard.grpc.transport.Credentials;
 import io.lynse.shard.grpc.transport.Deadlines;
-import io.lynse.shard.grpc.transport.HandlerExecutor;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.wire.MemberSearches;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
-import io.lynse.wire.v1.HeartbeatGrpc;
 import io.lynse.wire.v1.HostGrpc;
-import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ReplicationGrpc;
 import io.lynse.wire.v1.ShardGrpc;
@@ -39,7 +35,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -58,13 +53,6 @@ import java.util.function.Supplier;
 public final class HostServer implements AutoCloseable {
 
     private static final int HOST_TASKS_MAX = 1024;
-
-    /** The services that move only their handlers off the transport thread. */
-    private static final Set<String> HEARTBEAT_SERVICES =
-            Set.of(
-                    HeartbeatGrpc.SERVICE_NAME,
-                    HostGrpc.SERVICE_NAME,
-                    RaftExchangeGrpc.SERVICE_NAME);
 
     private final ExecutorService callExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
@@ -87,7 +75,6 @@ public final class HostServer implements AutoCloseable {
 
     private final HealthStatusManager health = new HealthStatusManager();
     private final OwnerService owners;
-    private final HeartbeatService heartbeats;
     private final MemberRouter router;
     private final Server server;
     private final String localName = InProcessServerBuilder.generateName();
@@ -117,9 +104,6 @@ public final class HostServer implements AutoCloseable {
         var host =
                 new HostService(
                         description, clusterId, cache, credentials.channels(), router, owners);
-        heartbeats =
-                new HeartbeatService(
-                        host::report, hostExecutor, owner.inbound()::append, controlExecutor);
         var key = new ApiKeyInterceptor(credentials.keys());
         List<ServerServiceDefinition> services =
                 List.of(
@@ -127,15 +111,9 @@ public final class HostServer implements AutoCloseable {
                                 host,
                                 key,
                                 new Deadlines(),
-                                new HostService.CallerAddressInterceptor(),
-                                new HandlerExecutor(hostExecutor)),
-                        ServerInterceptors.interceptForward(heartbeats, key, new Deadlines()),
+                                new HostService.CallerAddressInterceptor()),
                         ServerInterceptors.interceptForward(owners, key, new Deadlines()),
-                        ServerInterceptors.interceptForward(
-                                owner.inbound(),
-                                key,
-                                new Deadlines(),
-                                new HandlerExecutor(controlExecutor)),
+                        ServerInterceptors.interceptForward(owner.inbound(), key, new Deadlines()),
                         ServerInterceptors.intercept(
                                 router.route(ShardGrpc.getServiceDescriptor()), key),
                         ServerInterceptors.intercept(
@@ -228,7 +206,6 @@ public final class HostServer implements AutoCloseable {
         owners.endWatches();
         server.shutdown();
         local.shutdown();
-        heartbeats.endCalls();
     }
 
     /** Cancels the remaining calls after a short wait. Stop the members first. */
@@ -266,16 +243,15 @@ public final class HostServer implements AutoCloseable {
         }
     }
 
-    /** Selects the executor of every call, so that no handler blocks a transport thread. */
+    /** Selects an executor for every call, so that no service blocks a transport thread. */
     private final class HostExecutorSupplier implements ServerCallExecutorSupplier {
         private final ServerCallExecutorSupplier control =
                 new GrpcServer.ControlExecutorSupplier(controlExecutor);
 
         @Override
         public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-            return HEARTBEAT_SERVICES.contains(
-                            String.valueOf(call.getMethodDescriptor().getServiceName()))
-                    ? Runnable::run
+            return HostGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                    ? hostExecutor
                     : Objects.requireNonNullElse(control.getExecutor(call, headers), callExecutor);
         }
     }

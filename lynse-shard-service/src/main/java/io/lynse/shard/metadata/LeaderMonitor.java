@@ -1,7 +1,8 @@
 package io.lynse.shard.metadata;
 
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.lynse.net.TcpProbe;
-import io.lynse.net.UnaryResponse;
 import io.lynse.shard.metadata.raft.OwnerChannels;
 import io.lynse.task.PeriodicTask;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
@@ -164,11 +165,11 @@ final class LeaderMonitor implements AutoCloseable {
         var responses = new HashMap<String, CompletableFuture<MissesLeaderReply>>();
         for (Owner owner : others(state)) {
             if (owner.equals(state.leader())) continue;
-            var response = new UnaryResponse<MissesLeaderReply>();
-            responses.put(owner.getNodeId(), response.future());
+            var future = new CompletableFuture<MissesLeaderReply>();
+            responses.put(owner.getNodeId(), future);
             MetadataOwnerGrpc.newStub(channels.channelTo(owner.getAddress()))
                     .withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .missesLeader(request, response);
+                    .missesLeader(request, completing(future));
         }
         var reports = new HashMap<String, FastElectionPolicy.PeerReport>();
         responses.forEach((owner, future) ->
@@ -194,6 +195,27 @@ final class LeaderMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
+    }
+
+    private static <T> StreamObserver<T> completing(CompletableFuture<T> future) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T response) {
+                future.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable failed) {
+                future.completeExceptionally(failed);
+            }
+
+            @Override
+            public void onCompleted() {
+                // Has no effect if a response arrived.
+                future.completeExceptionally(
+                        Status.INTERNAL.withDescription("no response").asException());
+            }
+        };
     }
 
     @Override

@@ -10,17 +10,14 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.transport.CallErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.memory.MemoryUsage;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.wire.HostWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.request.Deadline;
-import io.lynse.net.RequestStream;
 import io.lynse.wire.MemoryWire;
 import io.lynse.wire.v1.DescribeHostRequest;
-import io.lynse.wire.v1.HeartbeatGrpc;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
 import io.lynse.wire.v1.MemberProbe;
@@ -29,36 +26,23 @@ import io.lynse.wire.v1.ProbeMembersRequest;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A client for the service that a host provides about itself. Thread-safe. */
 public final class HostClient {
 
-    /** The memory report is the largest part of a status, so polls that replace probes reuse it. */
-    private static final Duration MEMORY_AGE_MAX = Duration.ofSeconds(10);
-
-    private record PolledMemory(List<MemoryUsage> usage, Deadline expires) {}
-
     private final NodeAddress address;
     private final ManagedChannel channel;
     private final PolledOwnerState polledOwner;
-    private final RequestStream<DescribeHostRequest, HostReport> polls;
-    private volatile PolledMemory polledMemory =
-            new PolledMemory(List.of(), Deadline.after(Duration.ZERO));
 
     public HostClient(NodeAddress address, ManagedChannel channel, PolledOwnerState polledOwner) {
         this.polledOwner = polledOwner;
         this.address = address;
         this.channel = channel;
-        polls =
-                new RequestStream<>(
-                        channel, HostGrpc.getDescribeMethod(), HeartbeatGrpc.getDescribeMethod());
     }
 
     /**
@@ -78,44 +62,28 @@ public final class HostClient {
     }
 
     /**
-     * Requests the status of a registered host, and never blocks. The host remembers the cluster id
-     * briefly, so that a wiped seed does not form a second cluster.
+     * Returns the status of a registered host, like {@link #describe}. The host remembers the
+     * cluster id briefly, so that a wiped seed does not form a second cluster.
      *
      * @param voters the voters' URIs, with which a wiped seed finds its cluster; empty unless the
      *     caller's host is the Raft leader
      * @param replacesProbes whether the caller omits probes while the members' digest is unchanged
-     * @return a future that completes on a transport thread, and fails as {@link #describe} does
      */
-    public CompletableFuture<HostStatus> poll(
+    public HostStatus poll(
             String clusterId, List<String> voters, boolean replacesProbes, Deadline deadline) {
         long requestedAtNanos = System.nanoTime();
-        var request =
+        return call(
                 DescribeHostRequest.newBuilder()
                         .setPollingClusterId(clusterId)
                         .addAllPollingVoters(voters)
                         .setReplacesProbes(replacesProbes)
-                        .setWithoutMemory(replacesProbes && !polledMemory.expires().passed())
-                        .build();
-        reconnectIfFailed();
-        Duration timeout = Duration.ofNanos(deadline.remainingNanos());
-        // Only a new call shows that the host still accepts calls, and this coordinator's key.
-        var response =
-                replacesProbes ? polls.send(request, timeout) : polls.sendUnary(request, timeout);
-        return response.handle((report, failed) -> {
-            if (failed != null) throw CallErrors.of(address, CallErrors.Kind.READ, failed);
-            try {
-                if (!report.getOwnerReport().isEmpty())
-                    polledOwner.record(ownerState(report), requestedAtNanos);
-                if (report.getMemoryCount() > 0 || !request.getWithoutMemory())
-                    polledMemory =
-                            new PolledMemory(
-                                    MemoryWire.usage(report.getMemoryList()),
-                                    Deadline.after(MEMORY_AGE_MAX));
-                return status(report, polledMemory.usage());
-            } catch (IllegalArgumentException malformed) {
-                throw invalidStatus(malformed);
-            }
-        });
+                        .build(),
+                deadline,
+                report -> {
+                    if (!report.getOwnerReport().isEmpty())
+                        polledOwner.record(ownerState(report), requestedAtNanos);
+                    return status(report);
+                });
     }
 
     private static OwnerState ownerState(HostReport report) {
@@ -164,10 +132,7 @@ public final class HostClient {
     }
 
     private HostStatus call(DescribeHostRequest request, Deadline deadline) {
-        return call(
-                request,
-                deadline,
-                report -> status(report, MemoryWire.usage(report.getMemoryList())));
+        return call(request, deadline, HostClient::status);
     }
 
     private <T> T call(
@@ -181,18 +146,14 @@ public final class HostClient {
         } catch (StatusException | StatusRuntimeException failed) {
             throw CallErrors.of(address, CallErrors.Kind.READ, failed);
         } catch (IllegalArgumentException malformed) {
-            throw invalidStatus(malformed);
+            throw new LynseException(
+                    new LynseError.Internal(
+                            address + " sent an invalid status: " + malformed.getMessage()),
+                    malformed);
         }
     }
 
-    private LynseException invalidStatus(IllegalArgumentException malformed) {
-        return new LynseException(
-                new LynseError.Internal(
-                        address + " sent an invalid status: " + malformed.getMessage()),
-                malformed);
-    }
-
-    private static HostStatus status(HostReport report, List<MemoryUsage> memory) {
+    private static HostStatus status(HostReport report) {
         return new HostStatus(
                 report.getName(),
                 new NodeId(report.getNodeId()),
@@ -215,7 +176,7 @@ public final class HostClient {
                 report.hasDisk() ? HostWire.disk(report.getDisk()) : null,
                 report.getHeapUsedBytes(),
                 report.getCpuLoad(),
-                memory,
+                MemoryWire.usage(report.getMemoryList()),
                 report.getPollingClusterId(),
                 report.getPollingVotersList(),
                 report.hasMembersDigest() ? report.getMembersDigest() : null,

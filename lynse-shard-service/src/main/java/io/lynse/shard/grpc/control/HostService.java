@@ -112,8 +112,7 @@ public final class HostService extends HostGrpc.HostImplBase {
                 Replies.toleratingCancel(reply));
     }
 
-    /** Serves one {@code Describe} request, in the gRPC context of its call. */
-    public HostReport report(DescribeHostRequest request) {
+    private HostReport report(DescribeHostRequest request) {
         String dialedNodeId = request.getDialBack().isEmpty() ? "" : dial(request.getDialBack());
         if (request.hasApplicant()) {
             applicants.add(
@@ -130,8 +129,6 @@ public final class HostService extends HostGrpc.HostImplBase {
                     members.stateDigest(self.members(), request.getReplacesProbes()));
             report.setSettingsReport(self.settingsReport());
         }
-        if (!request.getWithoutMemory())
-            report.addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()));
         if (self.disk() != null) report.setDisk(HostWire.disk(self.disk()));
         return report.setName(self.name())
                 .setNodeId(self.nodeId().value())
@@ -154,6 +151,7 @@ public final class HostService extends HostGrpc.HostImplBase {
                 .setDiskFreeBytes(self.diskFreeBytes())
                 .setHeapUsedBytes(self.heapUsedBytes())
                 .setCpuLoad(self.cpuLoad())
+                .addAllMemory(MemoryWire.reports(MemoryPool.ofThisProcess().usage()))
                 .setPollingClusterId(poll.clusterId())
                 .addAllPollingVoters(poll.voters())
                 .setCachedImage(request.getWithCachedImage() ? cachedImage() : ByteString.EMPTY)

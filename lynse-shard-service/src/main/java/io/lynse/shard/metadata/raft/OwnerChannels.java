@@ -2,10 +2,6 @@ package io.lynse.shard.metadata.raft;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.lynse.net.RequestStream;
-import io.lynse.wire.v1.HeartbeatGrpc;
-import io.lynse.wire.v1.RaftExchangeGrpc;
-import io.lynse.wire.v1.RaftMessage;
 
 import java.time.Duration;
 import java.util.Map;
@@ -28,10 +24,7 @@ public final class OwnerChannels implements AutoCloseable {
     private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
 
     private record Connection(
-            ManagedChannel channel,
-            RequestStream<RaftMessage, RaftMessage> appends,
-            AtomicLong retriedAtNanos,
-            AtomicBoolean watched) {}
+            ManagedChannel channel, AtomicLong retriedAtNanos, AtomicBoolean watched) {}
 
     private final Function<String, ManagedChannel> connect;
     private final LongSupplier clock;
@@ -56,11 +49,6 @@ public final class OwnerChannels implements AutoCloseable {
      */
     public ManagedChannel channelTo(String address) {
         return connection(address).channel;
-    }
-
-    /** Returns the sender of log entries and heartbeats to an owner. */
-    RequestStream<RaftMessage, RaftMessage> appendsTo(String address) {
-        return connection(address).appends;
     }
 
     /**
@@ -105,19 +93,13 @@ public final class OwnerChannels implements AutoCloseable {
     }
 
     private Connection connection(String address) {
-        return connections.computeIfAbsent(address, this::open);
-    }
-
-    private Connection open(String address) {
-        ManagedChannel channel = connect.apply(address);
-        return new Connection(
-                channel,
-                new RequestStream<>(
-                        channel,
-                        RaftExchangeGrpc.getAppendEntriesMethod(),
-                        HeartbeatGrpc.getAppendEntriesMethod()),
-                new AtomicLong(clock.getAsLong()),
-                new AtomicBoolean());
+        return connections.computeIfAbsent(
+                address,
+                _ ->
+                        new Connection(
+                                connect.apply(address),
+                                new AtomicLong(clock.getAsLong()),
+                                new AtomicBoolean()));
     }
 
     @Override

@@ -70,15 +70,6 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
                 this::append);
     }
 
-    /** Like {@link #appendEntries}, for a request without a call of its own. May block. */
-    public CompletableFuture<RaftMessage> append(RaftMessage in) {
-        return handle(
-                AppendEntriesRequestProto.parser(),
-                AppendEntriesRequestProto::getServerRequest,
-                in,
-                this::append);
-    }
-
     private CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer raft, AppendEntriesRequestProto request) throws IOException {
         return raft.appendEntriesAsync(request)
@@ -135,38 +126,29 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
             Handler<Q> handler) {
         // Without a cancel handler, responding to a cancelled call throws.
         ((ServerCallStreamObserver<RaftMessage>) out).setOnCancelHandler(() -> {});
-        var _ =
-                handle(parser, header, in, handler)
-                        .whenComplete((reply, failure) -> {
-                            if (failure != null) {
-                                out.onError(unavailable(failure));
-                            } else {
-                                out.onNext(reply);
-                                out.onCompleted();
-                            }
-                        });
-    }
-
-    private <Q> CompletableFuture<RaftMessage> handle(
-            Parser<Q> parser,
-            Function<Q, RaftRpcRequestProto> header,
-            RaftMessage in,
-            Handler<Q> handler) {
         RaftServer running = server;
-        if (running == null) return CompletableFuture.failedFuture(notRunning());
+        if (running == null) {
+            out.onError(
+                    Status.UNAVAILABLE
+                            .withDescription("Raft is not running on this node")
+                            .asRuntimeException());
+            return;
+        }
         try {
             Q request = SharedPortRpc.unwrap(parser, in);
             requireAddressedToSelf(running, header.apply(request));
-            return handler.apply(running, request).thenApply(SharedPortRpc::wrap);
+            handler.apply(running, request)
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null) {
+                            out.onError(unavailable(failure));
+                        } else {
+                            out.onNext(SharedPortRpc.wrap(reply));
+                            out.onCompleted();
+                        }
+                    });
         } catch (IOException | RuntimeException failed) {
-            return CompletableFuture.failedFuture(failed);
+            out.onError(unavailable(failed));
         }
-    }
-
-    private static StatusRuntimeException notRunning() {
-        return Status.UNAVAILABLE
-                .withDescription("Raft is not running on this node")
-                .asRuntimeException();
     }
 
     /**
@@ -191,8 +173,6 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
                 failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
                         : failure;
-        if (cause instanceof StatusRuntimeException status
-                && status.getStatus().getCode() == Status.Code.UNAVAILABLE) return status;
         return Status.UNAVAILABLE.withDescription(cause.toString()).asRuntimeException();
     }
 }

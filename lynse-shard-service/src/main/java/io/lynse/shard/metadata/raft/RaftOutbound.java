@@ -5,9 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
-import io.lynse.net.RequestStream;
-import io.lynse.net.UnaryResponse;
 import io.lynse.wire.v1.RaftExchangeGrpc;
+import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeBlockingStub;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeStub;
 import io.lynse.wire.v1.RaftMessage;
 
@@ -37,13 +36,12 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /**
  * Sends the elections, log appends and reads of Ratis to the other owners. One batch per follower
@@ -59,9 +57,6 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     /** A larger batch gets proportionally more time. */
     private static final int APPEND_BYTES_PER_TIMEOUT = 2 << 20;
-
-    /** A {@link RequestStream} can send a batch twice, which is cheap only for a small one. */
-    private static final int STREAMED_BYTES_MAX = 4 << 10;
 
     private final SharedPortRpc type;
     private final SharedPortRpc.Link link;
@@ -128,25 +123,18 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 vote.getServerRequest(),
                 vote,
                 timeoutMillis,
-                RaftExchangeStub::requestVote,
+                RaftExchangeBlockingStub::requestVote,
                 RequestVoteReplyProto.parser());
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto append)
             throws IOException {
-        RaftRpcRequestProto header = append.getServerRequest();
-        int bytes = append.getSerializedSize();
-        Duration timeout =
-                Duration.ofMillis(timeoutMillis * (1 + bytes / APPEND_BYTES_PER_TIMEOUT));
-        RequestStream<RaftMessage, RaftMessage> appends =
-                link.channels().appendsTo(addressOf(header));
-        RaftMessage message = SharedPortRpc.wrap(append);
-        return await(
-                header,
-                bytes <= STREAMED_BYTES_MAX
-                        ? appends.send(message, timeout)
-                        : appends.sendUnary(message, timeout),
+        return call(
+                append.getServerRequest(),
+                append,
+                timeoutMillis * (1 + append.getSerializedSize() / APPEND_BYTES_PER_TIMEOUT),
+                RaftExchangeBlockingStub::appendEntries,
                 AppendEntriesReplyProto.parser());
     }
 
@@ -157,7 +145,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 chunk.getServerRequest(),
                 chunk,
                 timeoutMillis * RAFT_SNAPSHOT_TIMEOUT_FACTOR,
-                RaftExchangeStub::installSnapshot,
+                RaftExchangeBlockingStub::installSnapshot,
                 InstallSnapshotReplyProto.parser());
     }
 
@@ -168,7 +156,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                 start.getServerRequest(),
                 start,
                 timeoutMillis,
-                RaftExchangeStub::startLeaderElection,
+                RaftExchangeBlockingStub::startLeaderElection,
                 StartLeaderElectionReplyProto.parser());
     }
 
@@ -198,45 +186,30 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     }
 
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
-        return link.channels().channelTo(addressOf(header));
-    }
-
-    private String addressOf(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
         if (address == null) {
             throw unreachable(header, "the address of the metadata owner is unknown");
         }
-        return address;
+        return link.channels().channelTo(address);
     }
 
     private <R> R call(
             RaftRpcRequestProto header,
             MessageLite request,
             long millis,
-            AsyncMethod method,
+            BiFunction<RaftExchangeBlockingStub, RaftMessage, RaftMessage> method,
             Parser<R> parser)
             throws IOException {
-        var stub =
-                RaftExchangeGrpc.newStub(channelTo(header))
-                        .withExecutor(Runnable::run)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
-        var response = new UnaryResponse<RaftMessage>();
-        method.apply(stub, SharedPortRpc.wrap(request), response);
-        return await(header, response.future(), parser);
-    }
-
-    private <R> R await(
-            RaftRpcRequestProto header, CompletableFuture<RaftMessage> response, Parser<R> parser)
-            throws IOException {
+        ManagedChannel channel = channelTo(header);
         try {
-            RaftMessage reply = response.get();
+            var stub =
+                    RaftExchangeGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+            RaftMessage reply = method.apply(stub, SharedPortRpc.wrap(request));
             failures.onSuccess(header.getReplyId().toStringUtf8());
             return SharedPortRpc.unwrap(parser, reply);
-        } catch (ExecutionException failed) {
-            throw failure(header, channelTo(header), Status.fromThrowable(failed));
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted during a call to a metadata owner");
+        } catch (StatusRuntimeException failed) {
+            throw failure(header, channel, failed);
         }
     }
 
@@ -270,7 +243,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
                     public void onError(Throwable failed) {
                         future.completeExceptionally(
                                 failed instanceof StatusRuntimeException status
-                                        ? failure(header, channel, status.getStatus())
+                                        ? failure(header, channel, status)
                                         : failed);
                     }
 
@@ -285,7 +258,15 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
      * any other IOException. The channel's backoff is reset, because it could otherwise delay
      * reconnecting to a restarted owner by up to two minutes.
      */
-    private IOException failure(RaftRpcRequestProto header, ManagedChannel channel, Status status) {
+    private IOException failure(
+            RaftRpcRequestProto header, ManagedChannel channel, StatusRuntimeException failed) {
+        if (failed.getCause() instanceof InterruptedException
+                || Thread.currentThread().isInterrupted()) {
+            var interrupted = new InterruptedIOException(failed.getMessage());
+            interrupted.initCause(failed);
+            return interrupted;
+        }
+        Status status = failed.getStatus();
         if (status.getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
         return unreachable(header, GrpcErrors.describe(status));
     }

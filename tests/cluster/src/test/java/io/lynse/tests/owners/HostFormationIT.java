@@ -99,8 +99,7 @@ class HostFormationIT {
         Node seed = listen("a", 0, List.of(address(0)), ALL_ROLES);
         seed.clients
                 .host("grpc://" + address(0))
-                .poll("old-cluster", List.of(), false, Deadline.after(TIMEOUT))
-                .join();
+                .poll("old-cluster", List.of(), false, Deadline.after(TIMEOUT));
 
         assertThatThrownBy(() ->
                         HostBootstrap.resolve(
