@@ -4,6 +4,8 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 
 import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
@@ -19,6 +21,10 @@ import javax.management.NotificationListener;
  * class instead requests a cycle if the heap has grown and the process has stopped allocating. Its
  * thread wakes only after a collection.
  *
+ * <p>A cycle frees only the regions without a live object. G1 compacts the others in the young
+ * collections that follow, and an idle process has none. After a load of logs, those regions hold
+ * most of the heap. This class therefore causes the young collections, and then a second cycle.
+ *
  * <p>The class does nothing unless the JVM runs a requested collection concurrently.
  */
 public final class IdleHeapTrimmer implements AutoCloseable {
@@ -31,6 +37,9 @@ public final class IdleHeapTrimmer implements AutoCloseable {
     /** A smaller change of the heap size does not justify a cycle. */
     private static final long STEP_BYTES = 16 << 20;
 
+    /** G1 prepares the compaction in one young collection, and spreads it over up to eight. */
+    private static final int YOUNG_COLLECTIONS_MAX = 9;
+
     /** The heap of a JVM. */
     interface Heap {
         long committedBytes();
@@ -40,6 +49,9 @@ public final class IdleHeapTrimmer implements AutoCloseable {
 
         /** Runs a concurrent marking cycle, and waits for its end. */
         void collect();
+
+        /** Causes a young collection, and returns the bytes that are used afterwards. */
+        long collectYoung() throws InterruptedException;
     }
 
     private final Heap heap;
@@ -96,7 +108,20 @@ public final class IdleHeapTrimmer implements AutoCloseable {
         } while (heap.measureAllocation() > IDLE_ALLOCATION_BYTES_MAX);
 
         heap.collect();
+        if (heap.committedBytes() >= trimmedBytes + STEP_BYTES && compact()) heap.collect();
         trimmedBytes = heap.committedBytes();
+    }
+
+    /** Returns whether the young collections have freed enough for another cycle. */
+    private boolean compact() throws InterruptedException {
+        long before = heap.collectYoung();
+        long used = before;
+        for (int count = 1; count < YOUNG_COLLECTIONS_MAX; count++) {
+            long previous = used;
+            used = heap.collectYoung();
+            if (used > previous - STEP_BYTES / 4) break;
+        }
+        return used <= before - STEP_BYTES;
     }
 
     @Override
@@ -109,6 +134,11 @@ public final class IdleHeapTrimmer implements AutoCloseable {
     }
 
     private static final class JvmHeap implements Heap {
+        /** Collections in quick succession would make G1 grow the heap. */
+        private static final Duration COLLECTION_INTERVAL = Duration.ofMillis(200);
+
+        private static final int GARBAGE_BYTES = 256 << 10;
+
         @Override
         public long committedBytes() {
             return Runtime.getRuntime().totalMemory();
@@ -125,6 +155,19 @@ public final class IdleHeapTrimmer implements AutoCloseable {
         @Override
         public void collect() {
             System.gc();
+        }
+
+        /**
+         * The JVM has no call for this, so the method allocates until a weak reference is cleared.
+         */
+        @Override
+        public long collectYoung() throws InterruptedException {
+            Thread.sleep(COLLECTION_INTERVAL);
+            var young = new WeakReference<>(new Object());
+            for (long left = committedBytes();
+                    left > 0 && !young.refersTo(null);
+                    left -= GARBAGE_BYTES) Reference.reachabilityFence(new byte[GARBAGE_BYTES]);
+            return committedBytes() - Runtime.getRuntime().freeMemory();
         }
     }
 }

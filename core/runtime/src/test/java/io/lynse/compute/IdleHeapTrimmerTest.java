@@ -14,6 +14,7 @@ class IdleHeapTrimmerTest {
     private static final class FakeHeap implements IdleHeapTrimmer.Heap {
         final Queue<Integer> allocationsMib = new ArrayDeque<>();
         final List<String> calls = new ArrayList<>();
+        final Queue<Integer> usedMib = new ArrayDeque<>();
         long committedMib;
 
         @Override
@@ -30,6 +31,13 @@ class IdleHeapTrimmerTest {
         @Override
         public void collect() {
             calls.add("collect");
+        }
+
+        @Override
+        public long collectYoung() {
+            if (usedMib.isEmpty()) return 0;
+            calls.add("young");
+            return (long) usedMib.remove() << 20;
         }
     }
 
@@ -48,6 +56,21 @@ class IdleHeapTrimmerTest {
         heap.allocationsMib.addAll(List.of(900, 100, 1));
 
         assertThat(callsAt(500)).containsExactly("wait", "wait", "wait", "collect");
+    }
+
+    @Test
+    void compactsWhileThatFreesMemoryAndThenShrinksAgain() throws InterruptedException {
+        heap.usedMib.addAll(List.of(330, 200, 80, 79, 10));
+
+        assertThat(callsAt(600))
+                .containsExactly("wait", "collect", "young", "young", "young", "young", "collect");
+    }
+
+    @Test
+    void liveDataCausesNoSecondCycle() throws InterruptedException {
+        heap.usedMib.addAll(List.of(330, 330, 10));
+
+        assertThat(callsAt(600)).containsExactly("wait", "collect", "young", "young");
     }
 
     @Test
