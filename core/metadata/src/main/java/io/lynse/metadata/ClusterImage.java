@@ -219,8 +219,7 @@ public record ClusterImage(
                 Map.of(),
                 topology == null
                         ? null
-                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP)
-                                .withAllGroupsOpen(groups.size()),
+                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
                 formatLevel,
                 logSettings,
                 drops,
@@ -236,6 +235,19 @@ public record ClusterImage(
     /** Returns this first image of equal nodes, for a cluster whose groups follow its nodes. */
     public ClusterImage growing() {
         return new ImageUpdate(this).withGrowth(Growth.from(groups.size()));
+    }
+
+    /**
+     * Opens the forming groups of an image that may lack the latest changes. Such a group may have
+     * been opened since, and may have data, so it must not be formed again.
+     *
+     * @param fromMillis as in {@link Command.OpenGroups}
+     */
+    public ClusterImage withAllGroupsOpen(long fromMillis) {
+        Growth growth = growth();
+        return growth == null || formingGroups().isEmpty()
+                ? this
+                : new ImageUpdate(this).withGrowth(growth.withOpen(groups.size(), fromMillis));
     }
 
     /** Returns null unless the cluster adds shard groups as nodes join. */

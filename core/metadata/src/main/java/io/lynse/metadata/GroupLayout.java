@@ -56,7 +56,7 @@ public final class GroupLayout {
             if (!image.groups().containsKey(group.id()))
                 projected = projected.apply(new MetadataRecord.GroupAdded(group));
         }
-        return projected.apply(new MetadataRecord.GrowthChanged(growth.withAllOpen(groupCount)));
+        return projected.apply(new MetadataRecord.GrowthChanged(growth.withOpen(groupCount, 0)));
     }
 
     /** Like {@link #initialGroups(Topology, int)}, for groups with the given names. */

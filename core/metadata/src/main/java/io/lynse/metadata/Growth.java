@@ -48,12 +48,4 @@ public record Growth(GroupCounts counts, int confirmed, int requested) {
     Growth withRequested(int groups) {
         return new Growth(counts, confirmed, groups);
     }
-
-    /**
-     * Returns the state for an image that may lack the latest changes. A group that is forming in
-     * that image may have been opened since, and may have data, so it must not be formed again.
-     */
-    Growth withAllOpen(int groups) {
-        return groups > open() ? withOpen(groups, 0) : this;
-    }
 }

@@ -91,11 +91,10 @@ public final class RestoredImage {
                 source.longSlicesFromMillis());
     }
 
-    /** No coordinator of the new cluster has an earlier image, so every group is confirmed. */
+    /** No coordinator of the new cluster has an earlier image, so every open group is confirmed. */
     private static @Nullable Growth restoredGrowth(ClusterImage source) {
         Growth growth = source.growth();
-        int groups = source.groups().size();
-        return growth == null ? null : growth.withAllOpen(groups).withConfirmed(groups);
+        return growth == null ? null : growth.withConfirmed(growth.open());
     }
 
     /** Returns the image with a switch that only the checkpoints show. */

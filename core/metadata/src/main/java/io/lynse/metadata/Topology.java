@@ -92,11 +92,6 @@ public record Topology(
         return new Topology(replicationFactor, seeds, nextSerial, hosts, raisesMinimum, next);
     }
 
-    /** See {@link Growth#withAllOpen}. */
-    Topology withAllGroupsOpen(int groups) {
-        return growth == null ? this : withGrowth(growth.withAllOpen(groups));
-    }
-
     Topology withHost(HostImage host) {
         var changed = new TreeMap<>(hosts);
         changed.put(host.name(), host);

@@ -110,10 +110,11 @@ class GrowthRulesTest {
     }
 
     @Test
-    void aGroupThatMayHaveBeenOpenedSinceIsOpenAfterARecoveryOrARestore() {
-        ClusterImage restored = RestoredImage.of("restored", FIXED, FORMING, Map.of());
+    void aRestoredGroupThatWasFormingTakesOnlyLaterEntries() {
+        ClusterImage restored =
+                RestoredImage.of("restored", FIXED, FORMING.withAllGroupsOpen(5_000), Map.of());
 
-        assertThat(FORMING.recovered().openGroupIds()).containsExactly(G00, G01);
+        assertThat(restored.groupCounts()).isEqualTo(OPEN.groupCounts());
         assertThat(restored.openGroupIds()).containsExactly(G00, G01);
         assertThat(restored.unconfirmedGroupIds()).isEmpty();
     }

@@ -148,8 +148,8 @@ public final class ClusterObserver {
                         Phrases.list(ids),
                         ids,
                         "The cluster is adding " + Phrases.shardGroups(ids),
-                        "No action is needed. A new group opens when the running copies have"
-                                + " finished"));
+                        "Resolve any other problem. A new group opens when its replicas are in sync"
+                            + " and no other copy is running"));
     }
 
     /** Returns the credential status of each healthy member, by URI. */

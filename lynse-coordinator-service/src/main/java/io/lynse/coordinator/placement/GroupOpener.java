@@ -5,6 +5,7 @@ import io.lynse.backend.status.StreamSizes;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
 import io.lynse.model.request.Deadline;
@@ -18,8 +19,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
-/** Opens and confirms new shard groups. See {@link io.lynse.metadata.Growth}. Methods block. */
-public record GroupOpener(LeaderCommands commands, GroupCalls groups, LogBackend logs) {
+/**
+ * Opens and confirms new shard groups. See {@link io.lynse.metadata.Growth}. Methods block. Not
+ * thread-safe.
+ */
+public final class GroupOpener {
 
     /** Every coordinator has the new number of groups before entries with its times arrive. */
     private static final Duration START_MARGIN = Duration.ofMinutes(1);
@@ -29,21 +33,40 @@ public record GroupOpener(LeaderCommands commands, GroupCalls groups, LogBackend
 
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
 
+    /** A full disk can suspend the streams, and the new groups must not wait for that. */
+    private static final int FAILED_SURVEYS_MAX = 3;
+
+    private final LeaderCommands commands;
+    private final GroupCalls groups;
+    private final LogBackend logs;
+    private int failedSurveys;
+
+    public GroupOpener(LeaderCommands commands, GroupCalls groups, LogBackend logs) {
+        this.commands = commands;
+        this.groups = groups;
+        this.logs = logs;
+    }
+
     /** Returns the event time from which Loki entries use the new groups. */
     Instant open(int count, Deadline deadline) {
-        Instant now = Instant.now();
-        Instant start;
-        try {
-            start =
-                    start(
-                            now,
-                            StreamSizes.ofAllGroups(logs::shards, deadline.atMost(SURVEY_TIMEOUT)));
-        } catch (QueryException | LynseException unreadable) {
-            // A full disk can suspend the streams, and the new groups must not wait for that.
-            start = now.plus(SENDER_LEAD_MAX);
-        }
+        Instant start = surveyStart(deadline.atMost(SURVEY_TIMEOUT));
         commands.propose(new Command.OpenGroups(count, start.toEpochMilli()), deadline);
+        failedSurveys = 0;
         return start;
+    }
+
+    private Instant surveyStart(Deadline deadline) {
+        try {
+            List<StreamSummary> streams = StreamSizes.ofAllGroups(logs::shards, deadline);
+            return start(Instant.now(), streams);
+        } catch (QueryException | LynseException unreadable) {
+            if (++failedSurveys > FAILED_SURVEYS_MAX) return Instant.now().plus(SENDER_LEAD_MAX);
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "cannot read the newest event times: " + unreadable.getMessage(),
+                            Duration.ZERO),
+                    unreadable);
+        }
     }
 
     /**

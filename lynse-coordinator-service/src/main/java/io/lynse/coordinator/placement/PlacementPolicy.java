@@ -125,7 +125,7 @@ public final class PlacementPolicy {
             if (actions.isEmpty() && fills.isEmpty()) primaries.nextMove().ifPresent(actions::add);
         }
         growth.confirmation().ifPresent(actions::addFirst);
-        if (shouldRaiseMinActiveMembers()) {
+        if (newGroups.isEmpty() && shouldRaiseMinActiveMembers()) {
             actions.add(new RaiseMinActiveMembers(Durability.REPLICATED_MINIMUM));
         }
         return List.copyOf(actions);

@@ -85,9 +85,13 @@ record SurvivorPlan(
      * @param base the result of {@link #newestImage}
      * @param findings the finding for each host of that image, by host URI
      * @param seeds the URIs of the configured seeds
+     * @param nowMillis the event time from which Loki entries use a group that the recovery opens
      */
     static SurvivorPlan decide(
-            ClusterImage base, Map<String, HostFinding> findings, Set<String> seeds) {
+            ClusterImage base,
+            Map<String, HostFinding> findings,
+            Set<String> seeds,
+            long nowMillis) {
         Topology topology = Objects.requireNonNull(base.topology());
         var refusals = new ArrayList<String>();
         var losses = new ArrayList<String>();
@@ -116,8 +120,17 @@ record SurvivorPlan(
                         + " and make sure that they can reach each other.");
         }
 
-        ClusterImage image = base;
-        for (ShardGroupImage group : base.groups().values()) {
+        // Without a survivor, an open group would fail every log query. A forming one is formed
+        // again.
+        boolean formingSurvives =
+                base.formingGroups().stream()
+                        .anyMatch(group -> !reportsOf(group, survivors.values()).isEmpty());
+        ClusterImage image = formingSurvives ? base.withAllGroupsOpen(nowMillis) : base;
+        for (ShardGroupImage group : image.formingGroups())
+            notes.add(
+                    "Group %s was being added, and no member survives. It starts empty."
+                            .formatted(group.id()));
+        for (ShardGroupImage group : image.openGroups()) {
             Map<String, MemberLog> reports = reportsOf(group, survivors.values());
             GroupRecovery recovery = GroupRecovery.decide(group, topology.nextSerial(), reports);
             MetadataRecord.PrimaryPromoted promotion = recovery.promotion();

@@ -93,7 +93,10 @@ public final class SurvivorRecovery {
                                                         ::equalsIgnoreCase))
                         .collect(Collectors.toSet());
         return new SurvivorRecovery(
-                clients, findings, base, SurvivorPlan.decide(base, findings, seedUris));
+                clients,
+                findings,
+                base,
+                SurvivorPlan.decide(base, findings, seedUris, System.currentTimeMillis()));
     }
 
     /** Returns the version of the newest metadata that a survivor has. */

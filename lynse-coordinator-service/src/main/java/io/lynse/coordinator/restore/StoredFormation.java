@@ -120,7 +120,7 @@ public final class StoredFormation implements FirstImageSource {
         ObjectStore objects = Objects.requireNonNull(store);
         StoredBackup state = selection.state();
         StoredImage stored = Objects.requireNonNull(state.image());
-        ClusterImage source = selection.image();
+        ClusterImage source = selection.image().withAllGroupsOpen(Instant.now().toEpochMilli());
         var epochs = new HashMap<ShardGroupId, Epoch>();
         state.manifests().stream()
                 .filter(manifest -> !manifest.lsn().equals(Lsn.NONE))

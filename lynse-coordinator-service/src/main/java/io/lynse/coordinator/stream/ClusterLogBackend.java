@@ -8,6 +8,7 @@ import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.ReadKind;
+import io.lynse.coordinator.shardclient.data.EntryOutcome;
 import io.lynse.coordinator.shardclient.data.OutgoingEntry;
 import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
@@ -184,7 +185,7 @@ public final class ClusterLogBackend
                                                     append(
                                                             each.getKey(),
                                                             OutgoingEntry.appendEvents(type, entry),
-                                                            ingest.routing(),
+                                                            ingest,
                                                             deadline));
                                     return true;
                                 }));
@@ -272,7 +273,7 @@ public final class ClusterLogBackend
                                 : StreamLimit.ORIGINAL,
                         routing.idWindow());
         entries.report().setRotation(rotation);
-        entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
+        entries.claim().ifPresent(claim -> claim(claim, routing, ids, deadline));
         return new RoutedIngest(partsByGroup, entries);
     }
 
@@ -358,12 +359,18 @@ public final class ClusterLogBackend
      * <p>A retry must find the claim after a group was added, so the first group stores all claims.
      * Only a cluster with a topology spreads them, because its home groups are fixed.
      */
-    private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
+    private void claim(
+            RequestId claim, IngestRouting routing, List<ShardGroupId> ids, Deadline deadline) {
         int candidates = authority.image().topology() == null ? 1 : groupCounts().initial();
         ShardGroupId home =
                 ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), candidates));
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
-        WritePreparation.step(() -> write(home, entry, deadline));
+        WritePreparation.step(() ->
+                writeIfCurrent(
+                        routing,
+                        home,
+                        deadline,
+                        (node, fence, attempt) -> node.append(fence, entry, attempt)));
     }
 
     /** Ends the retries of a write, which a {@link LynseException} would not do. */
@@ -372,22 +379,24 @@ public final class ClusterLogBackend
     }
 
     /**
-     * A growth starts a new epoch in every group, so a coordinator that has missed it learns of it
-     * before its entry is accepted.
+     * Like {@link GroupCalls#write}, but fails if a growth has changed the group of an entry. A
+     * growth starts a new epoch in every group, so a coordinator that has missed it learns of it
+     * before its write is accepted.
      */
-    private SkippedEvents append(
-            ShardGroupId group, OutgoingEntry entry, IngestRouting routing, Deadline deadline) {
-        SkippedEvents skipped;
+    private <T> T writeIfCurrent(
+            IngestRouting routing,
+            ShardGroupId group,
+            Deadline deadline,
+            GroupCalls.Attempt<EntryOutcome<T>> write) {
         try {
-            skipped =
-                    groups.write(
-                            group,
-                            ATTEMPT_TIMEOUT,
-                            deadline,
-                            (node, fence, attempt) -> {
-                                if (routing.isOutdated(groupCounts())) throw new OutdatedRouting();
-                                return node.appendEvents(fence, entry, attempt);
-                            });
+            return groups.write(
+                    group,
+                    ATTEMPT_TIMEOUT,
+                    deadline,
+                    (node, fence, attempt) -> {
+                        if (routing.isOutdated(groupCounts())) throw new OutdatedRouting();
+                        return write.run(node, fence, attempt);
+                    });
         } catch (OutdatedRouting outdated) {
             throw new LynseException(
                     new LynseError.OutcomeUnknown(
@@ -395,6 +404,17 @@ public final class ClusterLogBackend
                                     + " send the request again"),
                     outdated);
         }
+    }
+
+    private SkippedEvents append(
+            ShardGroupId group, OutgoingEntry entry, Ingest ingest, Deadline deadline) {
+        GroupCalls.Attempt<EntryOutcome<SkippedEvents>> write =
+                (node, fence, attempt) -> node.appendEvents(fence, entry, attempt);
+        // The claim of a key has fixed the routing.
+        SkippedEvents skipped =
+                ingest.hasClientKey()
+                        ? groups.write(group, ATTEMPT_TIMEOUT, deadline, write)
+                        : writeIfCurrent(ingest.routing(), group, deadline, write);
         hasStoredEvents = true;
         outages.remove(group);
         return skipped;

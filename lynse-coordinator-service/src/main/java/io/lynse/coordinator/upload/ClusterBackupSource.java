@@ -75,7 +75,7 @@ public final class ClusterBackupSource implements BackupSource {
     private UploadedState uploadInRounds(Deadline deadline, Consumer<String> progress) {
         var keys = new LinkedHashMap<ShardGroupId, String>();
         ClusterImage before = authority.confirmedImage(deadline.atMost(METADATA_TIMEOUT));
-        List<ShardGroupId> pending = List.copyOf(before.groups().keySet());
+        List<ShardGroupId> pending = before.openGroupIds();
         while (true) {
             List<String> uploaded = uploadAll(pending, deadline, progress);
             for (int i = 0; i < pending.size(); i++) keys.put(pending.get(i), uploaded.get(i));
@@ -86,7 +86,11 @@ public final class ClusterBackupSource implements BackupSource {
                 switches.block();
             }
             before = after;
-            pending = image.groups().stream().filter(group -> !keys.containsKey(group)).toList();
+            // A group that is still forming had no data when the image was stored.
+            pending =
+                    image.groups().stream()
+                            .filter(group -> !keys.containsKey(group) && !after.isForming(group))
+                            .toList();
             if (pending.isEmpty()) return new UploadedState(image, List.copyOf(keys.values()));
         }
     }

@@ -25,6 +25,7 @@ enum ImageChange {
                         && Objects.equals(stored.logSettings(), current.logSettings())
                         && stored.nextCollectionId() == current.nextCollectionId()
                         && stored.groups().keySet().equals(current.groups().keySet())
+                        && stored.groupCounts().equals(current.groupCounts())
                         && stored.databases().equals(current.databases())
                         && stored.collections().size() == current.collections().size();
         if (!sameSchema) return SCHEMA;

@@ -10,6 +10,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaState;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
@@ -54,6 +55,33 @@ class SurvivorPlanTest {
         assertThat(members(plan)).containsExactly(member("c"));
         assertThat(plan.image().group(GROUP).epoch().value()).isGreaterThan(EPOCH);
         assertThat(plan.image().durability().minActiveMembers()).isEqualTo(1);
+    }
+
+    @Test
+    void aFormingGroupIsOpenedOnlyIfAMemberSurvives() {
+        var added = new ShardGroupId("g01");
+        var primary = new MemberImage(uri("c") + "/g01-9", new NodeId("added"));
+        ClusterImage forming =
+                IMAGE.growing()
+                        .apply(
+                                new MetadataRecord.GroupPlaced(
+                                        new ShardGroupImage(
+                                                added, primary, new Epoch(1), 1, List.of()),
+                                        9));
+        MemberLog log = log("c", EPOCH, 9);
+        var withMember =
+                new HostFinding.Survivor(
+                        owner("c", null, ""),
+                        null,
+                        forming,
+                        Map.of(member("c"), log, primary.uri(), log("added", 1, 1)));
+
+        assertThat(plan(forming, LOST, LOST, withMember).image().isForming(added)).isFalse();
+        assertThat(
+                        plan(forming, survivor("a", log("a", EPOCH, 9)), LOST, LOST)
+                                .image()
+                                .isForming(added))
+                .isTrue();
     }
 
     @Test
@@ -306,7 +334,8 @@ class SurvivorPlanTest {
 
     private static SurvivorPlan plan(
             ClusterImage image, HostFinding a, HostFinding b, HostFinding c) {
-        return SurvivorPlan.decide(image, Map.of(uri("a"), a, uri("b"), b, uri("c"), c), Set.of());
+        return SurvivorPlan.decide(
+                image, Map.of(uri("a"), a, uri("b"), b, uri("c"), c), Set.of(), 0);
     }
 
     private static List<String> members(SurvivorPlan plan) {

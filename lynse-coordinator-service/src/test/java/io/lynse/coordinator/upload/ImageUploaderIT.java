@@ -11,9 +11,13 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.collection.CollectionId;
 import io.lynse.model.collection.CollectionName;
@@ -31,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 class ImageUploaderIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -89,6 +94,20 @@ class ImageUploaderIT {
         assertThat(ImageChange.between(declared, authority.image()))
                 .isEqualTo(ImageChange.ID_COUNTERS);
         assertThat(storeNow(authority)).isEqualTo(authority.image().metaEpoch());
+    }
+
+    @Test
+    void theOpeningOfAGroupChangesTheStoredImage() {
+        var host =
+                new HostImage(
+                        "a", new NodeId("a"), "grpc://a:9400", Set.of(HostRole.INGEST), "", false);
+        ClusterImage forming =
+                ClusterImage.initial("one", 8, 1, 1, List.of("a:9400"), List.of(host))
+                        .growing()
+                        .apply(new MetadataRecord.GroupPlaced(INITIAL.group(GROUP), 2));
+
+        assertThat(ImageChange.between(forming, forming.withAllGroupsOpen(1)))
+                .isEqualTo(ImageChange.SCHEMA);
     }
 
     @Test

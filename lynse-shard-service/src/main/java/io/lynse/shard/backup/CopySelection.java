@@ -43,7 +43,7 @@ record CopySelection(ClusterImage image, List<MemberCopy> copies) {
                         .orElseThrow();
         var copies = new ArrayList<MemberCopy>();
         var missing = new ArrayList<String>();
-        for (ShardGroupImage group : image.groups().values()) {
+        for (ShardGroupImage group : image.openGroups()) {
             found.stream()
                     .filter(copy -> copy.group().equals(group.id()))
                     // The metadata version orders former primaries whose clocks differ.

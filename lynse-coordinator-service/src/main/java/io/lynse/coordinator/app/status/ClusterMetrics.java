@@ -149,7 +149,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
     private void bindGroups(MeterRegistry registry, ClusterImage image) {
         if (image.topology() != null) unbindRemovedMembers(registry, image);
-        for (ShardGroupImage group : image.groups().values()) {
+        for (ShardGroupImage group : image.openGroups()) {
             if (bound.add(group.id().value())) bindGroup(registry, group.id());
             for (MemberImage member : group.members()) {
                 if (bound.add(group.id() + " " + member.uri())) {
