@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The primary's replication streams, one for each other member that is bound to a node id. Owned by
@@ -101,9 +102,9 @@ final class FollowerTracker {
         return true;
     }
 
-    void announceCommit(Lsn committed, Effects out) {
+    void announceCommit(Lsn committed, Predicate<MemberImage> recipients, Effects out) {
         for (FollowerProgress stream : all()) {
-            if (stream.isRunning()) {
+            if (stream.isRunning() && recipients.test(stream.member())) {
                 out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
             }
         }

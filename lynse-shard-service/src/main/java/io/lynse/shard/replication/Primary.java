@@ -512,7 +512,10 @@ final class Primary {
         committed = commitLsn;
         inSyncTracker.updateFloorLsn(committed);
         if (log.submitUpTo(committed)) out.add(new Effect.Apply(committed));
-        followers.announceCommit(committed, out);
+        // Concurrent writes share an announcement: the next entry, commit or heartbeat carries this
+        // one. The reads of a lease holder wait for it.
+        boolean isLast = committed.equals(log.last());
+        followers.announceCommit(committed, member -> isLast || leases.isHeldBy(member), out);
     }
 
     /**
