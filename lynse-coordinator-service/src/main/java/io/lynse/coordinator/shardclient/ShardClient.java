@@ -258,7 +258,8 @@ public final class ShardClient {
                         CallErrors.Kind.WRITE,
                         () -> {
                             BlockingClientCall<WriteChunk, WriteReply> call =
-                                    calls.stub(deadline).write();
+                                    ChunkedUpload.stubFor(entry.bytes(), calls.stub(deadline))
+                                            .write();
                             var header =
                                     WriteHeader.newBuilder()
                                             .setFence(fence.toMessage())

@@ -204,8 +204,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                                 writer.write(entry, memory, Deadlines.current()), engine);
                     }
                 };
-        return new WriteCall(
-                Replies.toleratingCancel(reply), appender, memoryFactory.forWrite(), entryBytesMax);
+        var call = Replies.toleratingCancel(reply);
+        // One message ahead, so that the header and the data of a small entry arrive together.
+        call.request(1);
+        return new WriteCall(call, appender, memoryFactory.forWrite(), entryBytesMax);
     }
 
     @Override

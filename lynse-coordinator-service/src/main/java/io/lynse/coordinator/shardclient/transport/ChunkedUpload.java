@@ -2,7 +2,14 @@ package io.lynse.coordinator.shardclient.transport;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.BlockingClientCall;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.ChunkStream;
@@ -25,7 +32,29 @@ public final class ChunkedUpload {
      */
     private static final int CHUNK_BYTES = 256 << 10;
 
+    private static final ClientInterceptor ALWAYS_READY =
+            new ClientInterceptor() {
+                @Override
+                public <Q, R> ClientCall<Q, R> interceptCall(
+                        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                        @Override
+                        public boolean isReady() {
+                            return true;
+                        }
+                    };
+                }
+            };
+
     private ChunkedUpload() {}
+
+    /**
+     * Returns the stub for the upload of a message. A single chunk needs no flow control, so it
+     * leaves together with the call's headers instead of waiting for the transport's thread.
+     */
+    public static <S extends AbstractStub<S>> S stubFor(long messageBytes, S stub) {
+        return messageBytes <= CHUNK_BYTES ? stub.withInterceptors(ALWAYS_READY) : stub;
+    }
 
     /**
      * Returns when the whole message is sent or the call is closed. The caller reads from the call
