@@ -149,7 +149,7 @@ public final class ClusterObserver {
                         ids,
                         "The cluster is adding " + Phrases.shardGroups(ids),
                         "Resolve any other problem. A new group opens when its replicas are in sync"
-                            + " and no other copy is running"));
+                                + " and no other copy is running"));
     }
 
     /** Returns the credential status of each healthy member, by URI. */
