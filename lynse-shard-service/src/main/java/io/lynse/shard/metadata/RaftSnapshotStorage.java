@@ -9,7 +9,8 @@ import java.io.IOException;
 
 /**
  * Caches that an owner has no Raft snapshot. Until the first snapshot, Ratis would otherwise list
- * the directory for every heartbeat. Whoever adds a snapshot must update or reload the storage.
+ * the directory for every heartbeat. A caller that adds a snapshot must update or reload the
+ * storage.
  */
 final class RaftSnapshotStorage extends SimpleStateMachineStorage {
     private volatile boolean hasSnapshot;

@@ -139,7 +139,14 @@ class NodeConfigTest {
         assertThat(config.cluster())
                 .isEqualTo(
                         new ClusterBlock(
-                                "node-1", Set.of(HostRole.values()), seeds, 9400, null, "", 12, 3));
+                                "node-1",
+                                Set.of(HostRole.values()),
+                                seeds,
+                                9400,
+                                null,
+                                "",
+                                null,
+                                3));
         assertThat(config.warnings()).isEmpty();
     }
 
@@ -197,9 +204,16 @@ class NodeConfigTest {
                                 9401,
                                 "y:9401",
                                 "",
-                                12,
+                                null,
                                 3));
         assertThat(config.flagDefaults()).containsEntry("port", "80");
+    }
+
+    @Test
+    void anExplicitNumberOfGroupsIsKept() {
+        NodeConfig config = parse(GUIDE, Map.of("LYNXDB_CLUSTER_GROUPS", "12"));
+
+        assertThat(config.cluster().groups()).isEqualTo(12);
     }
 
     @Test
