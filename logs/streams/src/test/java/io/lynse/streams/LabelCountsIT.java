@@ -31,9 +31,11 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.ChunkTree;
 import io.lynse.query.source.EventView;
 import io.lynse.query.source.Resolution;
+import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 import io.lynse.streams.segment.LabelTableFiles;
+import io.lynse.streams.segment.SegmentFile;
 import io.lynse.wire.v1.StreamBatch;
 
 import org.junit.jupiter.api.AutoClose;
@@ -46,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +163,7 @@ class LabelCountsIT {
                                 values("pod", -DAY, DAY),
                                 values(LogQl.STREAM, -DAY, DAY));
         List<Object> expected = answers(requests, SCAN);
-        for (Path file : node.files(".seg")) LabelTableFiles.eraseChunks(file);
+        for (Path file : node.files(".seg")) eraseChunks(file);
 
         assertThat(answers(requests, "")).isEqualTo(expected);
         assertThatThrownBy(() -> answers(requests, " |= `event`"))
@@ -176,9 +179,18 @@ class LabelCountsIT {
                 () -> node.dataset().readyUploads().size() == 1 && node.files(".seg").size() == 1);
         List<Request> requests = List.of(metric("bytes", "pod", -DAY, DAY, HOUR, HOUR));
         List<Object> expected = answers(requests, SCAN);
-        LabelTableFiles.eraseChunks(node.files(".seg").getFirst());
+        eraseChunks(node.files(".seg").getFirst());
 
         assertThat(answers(requests, "")).isEqualTo(expected);
+    }
+
+    /** Waits for the builder of the id index, which would report the segment as corrupt. */
+    private static void eraseChunks(Path file) throws IOException {
+        Path idIndex = Path.of(StreamDirectory.idIndexName(file.toString()));
+        try (SegmentFile segment = SegmentFile.open(file)) {
+            if (segment.chunks().size() > 1) TestStreams.waitUntil(() -> Files.exists(idIndex));
+        }
+        LabelTableFiles.eraseChunks(file);
     }
 
     /** Why a summary cannot count one of a block's chunks. */
