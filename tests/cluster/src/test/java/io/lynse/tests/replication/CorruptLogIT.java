@@ -24,7 +24,8 @@ class CorruptLogIT {
 
     private static final int BATCH_ROWS = 500;
     private static final int DIMENSION = 1024; // 2 MB per batch
-    // A byte offset in the log, after the first batch.
+    // The first two segments of a log are small. The offset is in the third, after the first batch.
+    private static final int CORRUPT_SEGMENT = 3;
     private static final int CORRUPT_OFFSET = 3_000_000;
 
     @TempDir Path directory;
@@ -33,6 +34,7 @@ class CorruptLogIT {
     private RealNode primary;
     private RealNode replica;
     private int rows;
+    private Lsn firstMissing;
 
     @BeforeEach
     void start() throws IOException {
@@ -43,12 +45,13 @@ class CorruptLogIT {
         group.createCollection(primary);
         write();
         ReplicationIT.awaitAllInSync(group);
+        firstMissing = replica.engine().log().lastLsn().next();
         replica.stop();
-        while (Files.notExists(segment(3))) write();
+        while (Files.notExists(segment(CORRUPT_SEGMENT + 2))) write();
         primary.engine().checkpoint();
         assertThat(primary.engine().log().firstLsn())
                 .as("the log is retained for the replica")
-                .isEqualTo(new Lsn(1));
+                .isLessThanOrEqualTo(firstMissing);
     }
 
     @AfterEach
@@ -58,19 +61,19 @@ class CorruptLogIT {
 
     @Test
     void replicaThatNeedsCorruptEntriesIsRebuiltAndPrimaryStays() throws IOException {
-        corrupt(segment(1));
+        corrupt(segment(CORRUPT_SEGMENT));
         replica.start();
         group.sendAssignment();
         ReplicationIT.awaitAllInSync(group);
         ReplicationIT.assertConverged(group, rows);
         assertThat(primary.probe(null).leads()).isTrue();
-        assertThat(primary.engine().log().firstLsn()).isGreaterThan(new Lsn(1));
+        assertThat(primary.engine().log().firstLsn()).isGreaterThan(firstMissing);
     }
 
     @Test
     void primaryStartsDespiteCorruptOldSegment() throws IOException {
         primary.stop();
-        corrupt(segment(1));
+        corrupt(segment(CORRUPT_SEGMENT));
         primary.start();
         assertThat(primary.engine().quarantine()).isNull();
         group.promote(primary);
