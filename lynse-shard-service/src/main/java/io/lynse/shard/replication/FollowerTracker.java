@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * The primary's replication streams, one for each other member that is bound to a node id. Owned by
@@ -102,9 +101,9 @@ final class FollowerTracker {
         return true;
     }
 
-    void announceCommit(Lsn committed, Predicate<MemberImage> recipients, Effects out) {
+    void announceCommit(Lsn committed, Effects out) {
         for (FollowerProgress stream : all()) {
-            if (stream.isRunning() && recipients.test(stream.member())) {
+            if (stream.isRunning()) {
                 out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
             }
         }

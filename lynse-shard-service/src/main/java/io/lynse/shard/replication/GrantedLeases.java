@@ -134,10 +134,6 @@ final class GrantedLeases {
         return expired;
     }
 
-    boolean isHeldBy(MemberImage member) {
-        return grants.containsKey(member);
-    }
-
     /** Limits a commit LSN to the entries that every holder has on disk. */
     Lsn limitCommit(Lsn commitLsn) {
         return unknownHoldersUntilNanos != null

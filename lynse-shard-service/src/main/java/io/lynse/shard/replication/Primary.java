@@ -512,10 +512,7 @@ final class Primary {
         committed = commitLsn;
         inSyncTracker.updateFloorLsn(committed);
         if (log.submitUpTo(committed)) out.add(new Effect.Apply(committed));
-        // Concurrent writes share an announcement: the next entry, commit or heartbeat carries this
-        // one. The reads of a lease holder wait for it.
-        boolean isLast = committed.equals(log.last());
-        followers.announceCommit(committed, member -> isLast || leases.isHeldBy(member), out);
+        followers.announceCommit(committed, out);
     }
 
     /**
