@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation;
 
+import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.PersistentState;
 
@@ -164,6 +165,7 @@ final class DiskFaults {
                     // Check the current disk, which may be a different copy by now.
                     boolean ofThisGroup =
                             assignment != null && assignment.view().group().equals(node.group.id);
+                    MemberImage copy = node.identity();
                     node.crash();
                     if (ofThisGroup) {
                         node.adoptCopy(next);
@@ -171,6 +173,18 @@ final class DiskFaults {
                         node.wipe();
                     }
                     faults.restartLater(node);
+                    if (copy.equals(node.group.image().primary()) && copy.is(from.disk.node))
+                        giveNewIdentity(from);
                 });
+    }
+
+    /**
+     * A copy of an empty disk can join a group first, and become its primary. The metadata keeps
+     * that identity until a forced promotion, and tells the original to use --adopt-copy.
+     */
+    private void giveNewIdentity(SimNode original) {
+        original.crash();
+        original.adoptCopy(original.nextId());
+        faults.restartLater(original);
     }
 }
