@@ -213,7 +213,7 @@ class NodeConfigTest {
     void anExplicitNumberOfGroupsIsKept() {
         NodeConfig config = parse(GUIDE, Map.of("LYNXDB_CLUSTER_GROUPS", "12"));
 
-        assertThat(config.cluster().groups()).isEqualTo(12);
+        assertThat(config.cluster()).extracting("groups").isEqualTo(12);
     }
 
     @Test
