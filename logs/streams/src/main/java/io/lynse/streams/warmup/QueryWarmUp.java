@@ -61,6 +61,8 @@ public final class QueryWarmUp implements AutoCloseable {
     // Not an interrupt, which would close the file.
     private final CountDownLatch stop = new CountDownLatch(1);
 
+    private volatile boolean servesLogQl;
+
     /**
      * Creates a warm-up that is not started yet.
      *
@@ -77,8 +79,12 @@ public final class QueryWarmUp implements AutoCloseable {
         return start(isDue, this::run);
     }
 
-    /** Is like {@link #startWhen}, for the queries with which Grafana lists lines. */
+    /**
+     * Is like {@link #startWhen}, for the queries with which Grafana lists lines. They replace the
+     * remaining native lookups, which would take CPU time from the first pushes.
+     */
     public void startLogQlWhen(BooleanSupplier isDue) {
+        servesLogQl = true;
         start(isDue, this::runLogQl);
     }
 
@@ -121,7 +127,7 @@ public final class QueryWarmUp implements AutoCloseable {
             var queries = new DistributedQueries(() -> shards, COORDINATOR_BYTES_MAX);
             for (String text : OTHER_QUERIES) run(queries, text);
             long found = 0;
-            for (int i = 0; i < LOOKUPS && !isStopped(); i++) {
+            for (int i = 0; i < LOOKUPS && !isStopped() && !servesLogQl; i++) {
                 if (i > 0 && i % (LOOKUPS / SyntheticStream.OPENINGS) == 0) stream.reopen();
                 // The prime stride alternates between the memtable, small chunks and the large one.
                 String id = SyntheticStream.id(i * 1_009 % SyntheticStream.EVENTS);

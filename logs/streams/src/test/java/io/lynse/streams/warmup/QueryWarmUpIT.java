@@ -43,6 +43,15 @@ class QueryWarmUpIT {
     }
 
     @Test
+    void theLogQlQueriesReplaceTheNativeLookups() throws IOException {
+        try (var warmUp = new QueryWarmUp(executor, Compression.LZ4, directory)) {
+            warmUp.startLogQlWhen(() -> false);
+
+            assertThat(warmUp.run()).isZero();
+        }
+    }
+
+    @Test
     void theSegmentHasNoPathWhileItIsRead() throws IOException {
         try (var stream = SyntheticStream.create(directory, Compression.ZSTD)) {
             assertThat(directory).isEmptyDirectory();
