@@ -60,6 +60,27 @@ class BenchWorkloadsE2E {
         assertThat(rows.at("/idle/node_open_files").asInt()).isPositive();
     }
 
+    @Test
+    void theApplicationBesideLogAgentsCountsEveryPushedLine() throws IOException {
+        Path logs =
+                Files.writeString(
+                        directory.resolve("app.log"),
+                        "job 1234567 FAILED\n[\"1000000000000000000\",\"größe\"]\nok\n".repeat(9));
+
+        JsonNode rows =
+                run(
+                        "application",
+                        "--data=" + Repository.root().resolve("samples/debian-packages"),
+                        "--points=400",
+                        "--logs=" + logs);
+
+        // More lines than the 51 encoded pushes have, so repetitions were not taken for retries.
+        assertThat(rows.at("/idle/lines").asLong()).isGreaterThan(100_000);
+        assertThat(rows.at("/count of all lines: queries/requests").asInt()).isOne();
+        assertThat(rows.at("/together: panels/requests").asInt()).isEqualTo(4);
+        assertThat(rows.at("/together: searches/cpu_percent").asDouble()).isPositive();
+    }
+
     /** Returns an object with the results by name. */
     private JsonNode run(String... command) {
         Path scratch = directory.resolve("scratch");

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,8 +31,10 @@ public final class AgentsBenchCommand extends WorkloadCommand {
     private static final int LOW_RATE_SECONDS = 60;
     private static final long SPAN_SECONDS = 6 * 3_600;
 
-    /** VictoriaLogs acknowledges lines before they are searchable. */
-    private static final int PEER_SETTLE_SECONDS_MIN = 3;
+    /** The warm-up of a query ends at the first of these two limits. */
+    private static final int WARM_UP_SECONDS = 5;
+
+    private static final int WARM_UP_REPETITIONS = 20;
 
     @Option(
             names = "--logs",
@@ -80,17 +83,21 @@ public final class AgentsBenchCommand extends WorkloadCommand {
 
         CpuMeter cpu = run.cpuMeter();
         WorkloadRun.Measurement push = run.sendOnce("push", tenant.pushes(pushes), CLIENTS);
-        int settleSecondsMin =
-                run.settings().product() == Product.LYNSE ? 0 : PEER_SETTLE_SECONDS_MIN;
-        Thread.sleep((long) (1_000 * Math.max(settleSecondsMin, run.scaled(SETTLE_SECONDS))));
+        run.pause(SETTLE_SECONDS);
+        if (run.scaled(SETTLE_SECONDS) < SETTLE_SECONDS) tenant.awaitSearchable();
+        double half = push.outcome().halfSeconds();
         push.row()
                 .put("lines_per_s", lines / push.outcome().seconds())
+                .put("first_half_lines_per_s", lines / 2.0 / half)
+                .put("second_half_lines_per_s", lines / 2.0 / (push.outcome().seconds() - half))
                 .put("server_cpu_s", run.serverSeconds(cpu))
                 .print();
 
-        for (int kind = 0; kind < rounds.getFirst().size(); kind++) {
-            var queries = new ArrayList<PodLogs.LogQuery>();
-            for (List<PodLogs.LogQuery> round : rounds) queries.add(round.get(kind));
+        List<List<PodLogs.LogQuery>> kinds =
+                IntStream.range(0, rounds.getFirst().size())
+                        .mapToObj(kind -> rounds.stream().map(round -> round.get(kind)).toList())
+                        .toList();
+        for (List<PodLogs.LogQuery> queries : kinds) {
             WorkloadRun.Measurement window =
                     run.sendOnce(queries.getFirst().name(), tenant.queries(queries, start, end), 1);
             window.row().put("first_ms", window.outcome().firstMillis()).print();
@@ -101,7 +108,29 @@ public final class AgentsBenchCommand extends WorkloadCommand {
                                 .put("lines", lines)
                                 .put("raw_mib", (double) logs.characters() / (1 << 20)))
                 .print();
+        for (List<PodLogs.LogQuery> queries : kinds)
+            measureSteady(run, tenant, queries, start, end);
         if (run.startsServers()) measureLowRate(run, tenant, logs);
+    }
+
+    /** Repeats the queries after a warm-up. No time range occurs twice. */
+    private static void measureSteady(
+            WorkloadRun run, LogTenant tenant, List<PodLogs.LogQuery> queries, long start, long end)
+            throws IOException, InterruptedException {
+        String name = "steady: " + queries.getFirst().name();
+        long shift = (long) ROUNDS * LogTenant.STEP_SECONDS;
+        Requests warmUp =
+                tenant.queries(
+                        Collections.nCopies(WARM_UP_REPETITIONS, queries).stream()
+                                .flatMap(List::stream)
+                                .toList(),
+                        start - 2 * shift,
+                        end);
+        run.measure(
+                name,
+                warmUp,
+                new ClosedLoop.Plan(1, warmUp.count(), run.scaled(WARM_UP_SECONDS), 0, 0));
+        run.sendOnce(name, tenant.queries(queries, start - shift, end), 1).print();
     }
 
     private PodLogs.Timeline evenlyFrom(long startSeconds) {
@@ -129,12 +158,12 @@ public final class AgentsBenchCommand extends WorkloadCommand {
         double writtenBefore = LocalServers.writtenMib();
         CpuMeter cpu = run.cpuMeter();
         WorkloadRun.Measurement window =
-                run.measure("50 lines a second", pushes, ClosedLoop.Plan.paced(1, count));
+                run.measure("50 lines a second", pushes, ClosedLoop.Plan.paced(1, 1, count));
         Thread.sleep(Duration.ofSeconds(1)); // the interval of the last push
         double seconds = window.secondsSinceStart();
         window.row().put("cpu_percent", 100 * run.serverSeconds(cpu) / seconds);
         double gibPerSecond = (LocalServers.writtenMib() - writtenBefore) / 1024 / seconds;
-        window.row()
+        run.withSizes(window.row())
                 .put(
                         "written_gib_per_node_day",
                         gibPerSecond * Duration.ofDays(1).toSeconds() / run.settings().nodes())

@@ -23,7 +23,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -42,6 +44,7 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
 
     private static final int BATCH_POINTS = 128;
     private static final int REPLACED_DOCUMENTS_MAX = 900;
+    private static final int DISTINCT_PUSHES = 2_500;
     private static final int CLIENTS = 4;
     private static final double READ_SECONDS = 4;
     private static final double WRITE_SECONDS = 8;
@@ -75,6 +78,22 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
                     "maximum heap of each Lynse node after the restart; default: as before it")
     private @Nullable String restartHeap;
 
+    @Option(
+            names = "--logs",
+            paramLabel = "FILE",
+            arity = "1..*",
+            description =
+                    "samples of plain text logs, as for bench agents; measures searches beside log"
+                            + " agents and a dashboard, instead of each kind of request alone")
+    private List<Path> logFiles = new ArrayList<>();
+
+    @Option(
+            names = "--logs-program",
+            paramLabel = "FILE",
+            description =
+                    "with --logs and --server qdrant: the VictoriaLogs to start beside Qdrant")
+    private @Nullable Path logsProgram;
+
     public ApplicationBenchCommand() {
         super(Product.QDRANT);
     }
@@ -86,6 +105,17 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
                 points % Documents.CHUNKS == 0,
                 "--points must be a multiple of " + Documents.CHUNKS);
         validateHeap("--restart-heap", restartHeap);
+        boolean combined = !logFiles.isEmpty();
+        require(!combined || !hasUrls(), "--logs cannot be combined with --url");
+        require(!combined || restartHeap == null, "--logs cannot be combined with --restart-heap");
+        PodLogs.validate(logFiles);
+        if (!combined || product() == Product.LYNSE) {
+            require(logsProgram == null, "--logs-program needs --logs and --server qdrant");
+        } else {
+            require(
+                    logsProgram != null && Files.isExecutable(logsProgram),
+                    "--logs-program must name the executable file of VictoriaLogs");
+        }
     }
 
     @Override
@@ -96,8 +126,18 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
                 new Documents(new ScaledDataSet(directory, 1), points / Documents.CHUNKS, random);
         var collection = new QdrantCollection(run);
         var requests = new ApplicationRequests(documents, collection, random);
-        List<List<List<PointId>>> exact = requests.exactNeighbors();
         Requests upserts = collection.upserts(points, BATCH_POINTS, documents::point);
+        if (!logFiles.isEmpty()) {
+            var pushes = new LivePushes(run, logFiles, 1 + (int) run.scaled(DISTINCT_PUSHES), seed);
+            run.start(heap());
+            if (logsProgram != null) run.startVictoriaLogs(logsProgram);
+            create(collection, documents.dimension());
+            new CombinedWorkload(run, requests.read(ApplicationRequests.HYBRID_OF_TENANT), pushes)
+                    .measure(() -> load(run, collection, upserts));
+            collection.verifyCount(points);
+            return;
+        }
+        List<List<List<PointId>>> exact = requests.exactNeighbors();
         Requests tags = requests.tags(RandomRotation.permutation(documents.count(), random));
         int[] order = RandomRotation.permutation(documents.count(), random);
         int replaced = Math.min(REPLACED_DOCUMENTS_MAX, order.length);
@@ -107,13 +147,7 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
 
         run.start(heap());
         create(collection, documents.dimension());
-        WorkloadRun.Measurement load = run.sendOnce("load", upserts, 2);
-        awaitIndexes(run, collection);
-        run.withSizes(
-                        load.row()
-                                .put("acknowledged_s", load.outcome().seconds())
-                                .put("indexed_s", load.secondsSinceStart()))
-                .print();
+        load(run, collection, upserts);
         measureReads(run, requests, "loaded");
         printSizes(run, collection, "loaded");
         for (String read : ApplicationRequests.RECALL_READS) {
@@ -141,6 +175,7 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
         awaitIndexes(run, collection);
         measureReads(run, requests, "restarted");
         printSizes(run, collection, "restarted");
+        run.idle(30, 10).print();
     }
 
     private static void create(QdrantCollection collection, int dimension) throws IOException {
@@ -179,6 +214,17 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
                                         .setEnableHnsw(false)));
     }
 
+    private static void load(WorkloadRun run, QdrantCollection collection, Requests upserts)
+            throws IOException, InterruptedException {
+        WorkloadRun.Measurement load = run.sendOnce("load", upserts, 2);
+        awaitIndexes(run, collection);
+        run.withSizes(
+                        load.row()
+                                .put("acknowledged_s", load.outcome().seconds())
+                                .put("indexed_s", load.secondsSinceStart()))
+                .print();
+    }
+
     /** Checks twice, because a server can be green between two builds. */
     private static void awaitIndexes(WorkloadRun run, QdrantCollection collection)
             throws IOException, InterruptedException {
@@ -191,12 +237,9 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
 
     private static void measureReads(WorkloadRun run, ApplicationRequests requests, String phase)
             throws IOException, InterruptedException {
-        run.repeat(
-                        phase + ": warm-up",
-                        requests.read(ApplicationRequests.DENSE),
-                        CLIENTS,
-                        5 * READ_SECONDS)
-                .print();
+        Requests dense = requests.read(ApplicationRequests.DENSE);
+        run.repeat(phase + ": first seconds", dense, CLIENTS, READ_SECONDS).print();
+        run.repeat(phase + ": warm-up", dense, CLIENTS, 4 * READ_SECONDS).print();
         for (String read : requests.readNames()) {
             String name = phase + ": " + read;
             // The longest request of the warm-up shows an index that is built on demand.
@@ -212,7 +255,7 @@ public final class ApplicationBenchCommand extends WorkloadCommand {
     private static void measureMixed(WorkloadRun run, Requests searches, Requests writes)
             throws IOException, InterruptedException {
         String name = "writes: " + ApplicationRequests.HYBRID_OF_TENANT;
-        var plan = ClosedLoop.Plan.paced(DOCUMENTS_PER_SECOND, run.scaled(MIXED_SECONDS));
+        var plan = ClosedLoop.Plan.paced(1, DOCUMENTS_PER_SECOND, run.scaled(MIXED_SECONDS));
         try (var executor = Executors.newSingleThreadExecutor()) {
             Future<ClosedLoop.Outcome> writer =
                     executor.submit(

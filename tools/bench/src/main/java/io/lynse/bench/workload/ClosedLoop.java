@@ -26,7 +26,8 @@ final class ClosedLoop {
     /**
      * The load of a window, which ends at the first of its two limits.
      *
-     * @param intervalSeconds request i is not sent before i times this interval
+     * @param intervalSeconds request i is not sent before i times this interval. If no client is
+     *     free at that time, the delay counts as latency.
      * @param sampled the number of requests, from the first one, whose responses are kept
      */
     record Plan(
@@ -41,9 +42,9 @@ final class ClosedLoop {
             return new Plan(clients, requests, Double.POSITIVE_INFINITY, 0, requests);
         }
 
-        static Plan paced(double perSecond, double seconds) {
+        static Plan paced(int clients, double perSecond, double seconds) {
             return new Plan(
-                    1,
+                    clients,
                     (long) Math.ceil(perSecond * seconds),
                     seconds,
                     1 / perSecond,
@@ -51,8 +52,17 @@ final class ClosedLoop {
         }
     }
 
-    /** The result of a window. The responses are in the order of the requests. */
-    record Outcome(double seconds, Samples millis, double firstMillis, List<byte[]> responses) {
+    /**
+     * The result of a window. The responses are in the order of the requests.
+     *
+     * @param halfSeconds the time until half of the plan's requests were sent, or NaN
+     */
+    record Outcome(
+            double seconds,
+            double halfSeconds,
+            Samples millis,
+            double firstMillis,
+            List<byte[]> responses) {
         int requests() {
             return millis.size();
         }
@@ -64,8 +74,10 @@ final class ClosedLoop {
     private final byte[][] responses;
     private final AtomicLong next = new AtomicLong();
     private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+    private volatile boolean stopped;
     private long startNanos;
     private double firstMillis;
+    private double halfSeconds = Double.NaN;
 
     ClosedLoop(List<LoadTarget> targets, Requests requests, Plan plan) {
         this.targets = targets;
@@ -95,7 +107,16 @@ final class ClosedLoop {
         var all = new Samples();
         latencies.forEach(all::addAll);
         return new Outcome(
-                seconds, all, firstMillis, Arrays.stream(responses).limit(all.size()).toList());
+                seconds,
+                halfSeconds,
+                all,
+                firstMillis,
+                Arrays.stream(responses).limit(all.size()).toList());
+    }
+
+    /** Ends the window after the next request of each client. */
+    void stop() {
+        stopped = true;
     }
 
     /** Sends at least one request, however short the window is. */
@@ -107,7 +128,7 @@ final class ClosedLoop {
                 if (sequence >= plan.requestsMax()) return;
                 server = (int) (sequence % targets.size());
                 millis.add(send(connections.get(server), sequence));
-            } while (failure.get() == null && elapsedSeconds() < plan.seconds());
+            } while (!stopped && failure.get() == null && elapsedSeconds() < plan.seconds());
         } catch (IOException | InterruptedException | RuntimeException cause) {
             failure.compareAndSet(null, Requests.failedAt(targets.get(server), cause));
         } finally {
@@ -118,9 +139,13 @@ final class ClosedLoop {
     /** Returns the latency in milliseconds. */
     private double send(Requests.Connection connection, long sequence)
             throws IOException, InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(
-                (long) (1e9 * (sequence * plan.intervalSeconds() - elapsedSeconds())));
-        long begin = System.nanoTime();
+        long earlyNanos =
+                plan.intervalSeconds() == 0
+                        ? 0
+                        : (long) (1e9 * (sequence * plan.intervalSeconds() - elapsedSeconds()));
+        TimeUnit.NANOSECONDS.sleep(earlyNanos);
+        long begin = System.nanoTime() + Math.min(0, earlyNanos);
+        if (sequence == plan.requestsMax() / 2) halfSeconds = elapsedSeconds();
         connection.send((int) (sequence % requests.count()));
         double millis = (System.nanoTime() - begin) / 1e6;
         if (sequence == 0) firstMillis = millis;

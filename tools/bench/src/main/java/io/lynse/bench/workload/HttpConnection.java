@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** Sends encoded HTTP requests, each as its headers and an optional body. */
 final class HttpConnection implements Requests.Connection {
@@ -22,20 +23,28 @@ final class HttpConnection implements Requests.Connection {
 
     /** Returns a POST request for each JSON body. Each of the header lines must end in CRLF. */
     static Requests posts(String route, String headers, List<ByteBuffer> bodies) {
+        return posts(route, headers, bodies.size(), () -> bodies::get);
+    }
+
+    /** Is like the other {@code posts}, with a source of bodies for each connection. */
+    static Requests posts(
+            String route, String headers, int count, Supplier<IntFunction<ByteBuffer>> sources) {
         return new Requests(
-                bodies.size(),
+                count,
                 target -> {
+                    IntFunction<ByteBuffer> bodies = sources.get();
                     String head =
                             target.head("POST", route)
                                     + headers
                                     + "Content-Type: application/json\r\nContent-Length: ";
                     return new HttpConnection(
                             target,
-                            i ->
-                                    new ByteBuffer[] {
-                                        encode(head + bodies.get(i).remaining() + "\r\n"),
-                                        bodies.get(i)
-                                    });
+                            i -> {
+                                ByteBuffer body = bodies.apply(i);
+                                return new ByteBuffer[] {
+                                    encode(head + body.remaining() + "\r\n"), body
+                                };
+                            });
                 },
                 (_, _) -> {});
     }

@@ -52,9 +52,15 @@ final class LocalServers implements AutoCloseable {
     }
 
     List<URI> urls() {
-        return ports(qdrantApi ? Port.QDRANT_GRPC : Port.HTTP).stream()
-                .map(port -> URI.create(url(port)))
-                .toList();
+        return urls(qdrantApi ? Port.QDRANT_GRPC : Port.HTTP);
+    }
+
+    List<URI> httpUrls() {
+        return urls(Port.HTTP);
+    }
+
+    private List<URI> urls(Port kind) {
+        return ports(kind).stream().map(port -> URI.create(url(port))).toList();
     }
 
     /**

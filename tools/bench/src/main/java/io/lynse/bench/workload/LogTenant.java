@@ -7,7 +7,10 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -16,7 +19,7 @@ import java.util.stream.IntStream;
  */
 final class LogTenant {
 
-    private static final int STEP_SECONDS = 300;
+    static final int STEP_SECONDS = 300;
 
     private final boolean lynse;
     private final String headers;
@@ -46,8 +49,18 @@ final class LogTenant {
     }
 
     Requests pushes(List<ByteBuffer> bodies) {
+        return pushes(bodies.size(), () -> bodies::get);
+    }
+
+    /** Returns pushes whose bodies come from a source for each connection. */
+    Requests pushes(int count, Supplier<IntFunction<ByteBuffer>> sources) {
         return HttpConnection.posts(
-                (lynse ? "" : "/insert") + "/loki/api/v1/push", headers, bodies);
+                (lynse ? "" : "/insert") + "/loki/api/v1/push", headers, count, sources);
+    }
+
+    /** VictoriaLogs acknowledges lines before they are searchable. */
+    void awaitSearchable() throws InterruptedException {
+        if (!lynse) Thread.sleep(Duration.ofSeconds(3));
     }
 
     /**

@@ -36,6 +36,7 @@ final class PodLogs {
     private static final int NAMESPACE_APPLICATIONS = 4;
     private static final int KEPT_TRACE_IDS = 20;
     private static final String REPLACED_SUFFIX = "-old";
+    private static final String ALL = "{namespace=~\".+\"}";
     private static final long SOURCE_BYTES_MAX = 16 << 20;
 
     /** Matches the last three digits of a number with five or more. */
@@ -157,6 +158,10 @@ final class PodLogs {
         WorkloadCommand.require(
                 lines > 0 && lines % PUSH_LINES == 0,
                 "--lines must be a positive multiple of " + PUSH_LINES);
+        validate(files);
+    }
+
+    static void validate(List<Path> files) {
         for (Path file : files)
             WorkloadCommand.require(Files.isRegularFile(file), "--logs " + file + " is not a file");
         WorkloadCommand.require(
@@ -203,7 +208,6 @@ final class PodLogs {
         String ofPod = "{pod=\"" + pods.get(pod).name() + "\"}";
         String ofApplication = "{app=\"app" + round + "\"}";
         String ofTeam = "{namespace=\"team" + team + "\"}";
-        String all = "{namespace=~\".+\"}";
         String id = '"' + traceIds.get(round) + '"';
         String idSuffix = '"' + id.substring(2);
         int applicationLines =
@@ -219,9 +223,9 @@ final class PodLogs {
                         ofApplication,
                         ofApplication,
                         Math.min(LINE_LIMIT, applicationLines)),
-                new LogQuery("a trace id, everywhere", all + " |= " + id, id, 1),
+                new LogQuery("a trace id, everywhere", ALL + " |= " + id, id, 1),
                 new LogQuery(
-                        "a trace id as a substring", all + " |= " + idSuffix, "~" + idSuffix, 1),
+                        "a trace id as a substring", ALL + " |= " + idSuffix, "~" + idSuffix, 1),
                 new LogQuery(
                         "absent text in an application",
                         ofApplication + " |= \"segfault\"",
@@ -232,11 +236,24 @@ final class PodLogs {
                         "sum by (app) (count_over_time(" + ofTeam + " |~ \"(?i)fail\" [5m]))",
                         ofTeam + " ~\"(?i)fail\" | stats by (_time:5m, app) count() n",
                         failuresByNamespace[team]),
-                new LogQuery(
-                        "volume by namespace",
-                        "sum by (namespace) (count_over_time(" + all + "[5m]))",
-                        "* | stats by (_time:5m, namespace) count() n",
-                        lines));
+                volume(lines));
+    }
+
+    static LogQuery volume(long expectedLines) {
+        return new LogQuery(
+                "volume by namespace",
+                "sum by (namespace) (count_over_time(" + ALL + "[5m]))",
+                "* | stats by (_time:5m, namespace) count() n",
+                expectedLines);
+    }
+
+    /** Returns a query that applies a regular expression to all lines. Its answer is not known. */
+    static LogQuery matchesByApplication(String pattern) {
+        return new LogQuery(
+                "matches by application",
+                "sum by (app) (count_over_time(" + ALL + " |~ \"" + pattern + "\" [5m]))",
+                "~\"" + pattern + "\" | stats by (_time:5m, app) count() n",
+                -1);
     }
 
     private Burst appendBurst(StringBuilder json, int pod, List<Template> templates) {

@@ -1,5 +1,7 @@
 package io.lynse.bench.workload;
 
+import io.lynse.bench.Samples;
+
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -60,6 +62,16 @@ final class Report {
                                 BigDecimal.valueOf(number).round(PRECISION).toPlainString()));
             }
             return this;
+        }
+
+        /** Adds the rate and the latencies of a measurement. */
+        Row putWindow(Samples millis, double seconds) {
+            return put("requests", millis.size())
+                    .put("window_s", seconds)
+                    .put("per_s", millis.size() / seconds)
+                    .put("p50_ms", millis.median())
+                    .put("p99_ms", millis.percentile(99))
+                    .put("max_ms", millis.percentile(100));
         }
 
         void print() {

@@ -116,6 +116,8 @@ public final class VectorsBenchCommand extends WorkloadCommand {
         run.repeat("search, one client", requests.searches(), 1, 5).print();
         run.repeat("filtered search, warm-up", requests.filtered(), 8, 8);
         run.repeat("filtered search", requests.filtered(), 8, 8).print();
+        run.repeat("search, long warm-up", requests.searches(), 8, 60);
+        run.repeat("search, steady", requests.searches(), 8, 10).print();
         collection.measureRecall("recall", requests.searches(), requests.exact());
 
         collection.verifyCount((long) data.rows() + measureWrites(run, requests.writes()));

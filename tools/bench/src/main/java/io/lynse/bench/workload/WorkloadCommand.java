@@ -187,6 +187,18 @@ abstract class WorkloadCommand implements Callable<Integer> {
         return Path.of(System.getProperty("lynse.home", "."), file);
     }
 
+    static List<LoadTarget> localTargets(List<URI> urls) {
+        return urls.stream().map(url -> new LoadTarget(url, null, REQUEST_TIMEOUT, null)).toList();
+    }
+
+    final Product product() {
+        return product;
+    }
+
+    final boolean hasUrls() {
+        return !urls.isEmpty();
+    }
+
     private int nodes() {
         return nodes == null ? Math.max(1, urls.size()) : nodes;
     }
@@ -242,12 +254,7 @@ abstract class WorkloadCommand implements Callable<Integer> {
                         ? new LocalServers(
                                 product, program(), nodes(), peer == Product.QDRANT, directory)
                         : null;
-        List<LoadTarget> targets =
-                local == null
-                        ? given
-                        : local.urls().stream()
-                                .map(url -> new LoadTarget(url, null, REQUEST_TIMEOUT, null))
-                                .toList();
+        List<LoadTarget> targets = local == null ? given : localTargets(local.urls());
         PrintWriter err = spec.commandLine().getErr();
         return new WorkloadRun(
                 new WorkloadRun.Settings(product, nodes(), targets, timeScale, directory),

@@ -64,6 +64,10 @@ final class WorkloadRun {
     private final String dataName =
             "lynse_bench_" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     private @Nullable Requests cleanup;
+
+    /** The server for logs beside a peer that has only vectors. */
+    private volatile @Nullable LocalServers victoriaLogs;
+
     private double writtenMibAtStart;
 
     WorkloadRun(Settings settings, @Nullable LocalServers local, Report report, PrintWriter log) {
@@ -156,6 +160,28 @@ final class WorkloadRun {
             log("the nodes have no AOT cache, so they start slowly; run lynse prepare first");
     }
 
+    /** Starts VictoriaLogs beside the other servers. The CPU times and sizes then include it. */
+    void startVictoriaLogs(Path program) throws IOException, InterruptedException {
+        var server =
+                new LocalServers(
+                        Product.VICTORIALOGS,
+                        program,
+                        1,
+                        false,
+                        settings.directory().resolve("logs"));
+        victoriaLogs = server;
+        server.start(null, Map.of());
+    }
+
+    /** Returns the started servers that store the logs of a run that also has vectors. */
+    List<LoadTarget> logTargets() {
+        return WorkloadCommand.localTargets(allServers().getLast().httpUrls());
+    }
+
+    private List<LocalServers> allServers() {
+        return Stream.of(local, victoriaLogs).filter(Objects::nonNull).toList();
+    }
+
     void restart(@Nullable String heap) throws IOException, InterruptedException {
         restart(heap, Map.of()).print();
     }
@@ -168,7 +194,7 @@ final class WorkloadRun {
     }
 
     void requireAlive() throws IOException {
-        if (local != null) local.requireAlive();
+        for (LocalServers servers : allServers()) servers.requireAlive();
     }
 
     /** Registers the request that deletes the run's data from servers that outlive the run. */
@@ -213,12 +239,7 @@ final class WorkloadRun {
                         .put("client_cpu_ms", 1e3 * cpu.generatorSeconds() / count)
                         .put("server_cpu_ms", 1e3 * serverSeconds(cpu) / count)
                         .put("client_collections", collections() - collections)
-                        .put("requests", count)
-                        .put("window_s", outcome.seconds())
-                        .put("per_s", count / outcome.seconds())
-                        .put("p50_ms", outcome.millis().median())
-                        .put("p99_ms", outcome.millis().percentile(99))
-                        .put("max_ms", outcome.millis().percentile(100));
+                        .putWindow(outcome.millis(), outcome.seconds());
         verify(name, requests, outcome);
         return new Measurement(outcome, row, startNanos);
     }
@@ -235,7 +256,8 @@ final class WorkloadRun {
     }
 
     CpuMeter cpuMeter() throws IOException {
-        return new CpuMeter(local == null ? List.of() : local.pids());
+        return new CpuMeter(
+                allServers().stream().flatMap(servers -> servers.pids().stream()).toList());
     }
 
     /** Returns the CPU time of all started servers, or NaN if there are none. */
@@ -255,8 +277,14 @@ final class WorkloadRun {
     /** Adds the memory and disk use of all started servers. */
     Report.Row withSizes(Report.Row row) throws IOException {
         if (local == null) return row;
-        return row.put("memory_mib", local.anonymousMib())
-                .put("disk_mib", local.diskMib())
+        double memoryMib = 0;
+        double diskMib = 0;
+        for (LocalServers servers : allServers()) {
+            memoryMib += servers.anonymousMib();
+            diskMib += servers.diskMib();
+        }
+        return row.put("memory_mib", memoryMib)
+                .put("disk_mib", diskMib)
                 .put("written_mib", LocalServers.writtenMib() - writtenMibAtStart);
     }
 
@@ -272,7 +300,7 @@ final class WorkloadRun {
                             + IoErrors.describe(failure));
         }
         cleanup = null;
-        if (local != null) local.close();
+        allServers().forEach(LocalServers::close);
         FileTrees.deleteUnchecked(settings.directory());
     }
 

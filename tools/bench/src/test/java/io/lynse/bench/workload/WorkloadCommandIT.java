@@ -59,6 +59,8 @@ class WorkloadCommandIT {
         "vectors --url=ftp://127.0.0.1:1, --url",
         "vectors --url=http://127.0.0.1:1 --heap=1g, --heap",
         "application --url=http://127.0.0.1:1 --points=210, --points",
+        "application --url=http://127.0.0.1:1 --logs=absent, --logs",
+        "application --url=http://127.0.0.1:1 --logs-program=absent, --logs-program",
         "agents --url=http://127.0.0.1:1 --logs=absent, --logs",
         "month --url=http://127.0.0.1:1 --logs=absent, --url",
         "month --server=qdrant --logs=absent, --server",
