@@ -68,11 +68,14 @@ class AllFeaturesUpgradeRun {
     private final Map<String, List<ContinuousLoad.Operation>> checksByBackup = new HashMap<>();
 
     AllFeaturesUpgradeRun(TestInfo test) throws IOException {
+        String name = test.getTestMethod().orElseThrow().getName();
+        // Release 0.7.0 is the last one whose default is a fixed number of groups.
+        int groups = name.equals("fromRelease070") ? EqualCluster.GROWING : 3;
         cluster =
                 new EqualCluster(
-                        "upgrade-all-features-" + test.getTestMethod().orElseThrow().getName(),
+                        "upgrade-all-features-" + name,
                         NODES,
-                        3,
+                        groups,
                         "--storage-flush-threshold=8kb",
                         "--storage-upload-interval=5s",
                         "--alerts-webhook-url=http://" + webhook.address());
@@ -121,19 +124,36 @@ class AllFeaturesUpgradeRun {
         Path previous = installation("0.6.0");
         var newFormats = new Release070Formats(cluster, store, balancer);
         var added =
-                new Release060Features(
-                        cluster,
-                        balancer,
-                        qdrantBalancer,
-                        configureRelease050Features("0.6.0"),
-                        newFormats);
+                new CombinedFeatures(
+                        List.of(
+                                configureRelease060Features("0.6.0", FormatLevel.LOG_LAYOUT),
+                                newFormats));
         startWithData(previous, added);
         backUp("original", added);
         upgradeAndRollBack("0.6.0", added);
         // The cluster now runs on the restored backup of the finalized cluster.
         newFormats.exceedOriginalStreamLimit();
 
-        // Release 0.6.0 uploads nothing while the store has this cluster's restore plan.
+        restoreEarlierBackups(previous);
+    }
+
+    @Test
+    void fromRelease070() throws IOException {
+        Path previous = installation("0.7.0");
+        var formats = new Release070Formats(cluster, store, balancer);
+        var added =
+                new CombinedFeatures(
+                        List.of(
+                                configureRelease060Features("0.7.0", FormatLevel.LONG_SLICES),
+                                new Release070Features(cluster, balancer, formats)));
+        startWithData(previous, added);
+        backUp("original", added);
+        upgradeAndRollBack("0.7.0", added);
+        restoreEarlierBackups(previous);
+    }
+
+    private void restoreEarlierBackups(Path previous) throws IOException {
+        // The previous release uploads nothing while the store has this cluster's restore plan.
         String restored = cluster.node(0).api().clusterInfo().required("cluster_id").asString();
         cluster.close();
         FileSystemUtils.deleteRecursively(store.resolve(restored));
@@ -174,6 +194,12 @@ class AllFeaturesUpgradeRun {
         restore("upgraded", previous);
         restore("rolled-back", current);
         restore("finalized", current);
+    }
+
+    private Release060Features configureRelease060Features(String release, FormatLevel level)
+            throws IOException {
+        return new Release060Features(
+                cluster, balancer, qdrantBalancer, configureRelease050Features(release), level);
     }
 
     private Release050Features configureRelease050Features(String previousRelease)
@@ -291,6 +317,7 @@ class AllFeaturesUpgradeRun {
                             flat.add(4);
                             graph.add(4);
                             points.add(4);
+                            points.read(); // on another node, directly after the acknowledgement
                         },
                         () -> {
                             flat.search();
@@ -299,7 +326,10 @@ class AllFeaturesUpgradeRun {
                             points.read();
                         },
                         () -> raw.ingest(4),
-                        () -> pushed.ingest(4),
+                        () -> {
+                            pushed.ingest(4);
+                            pushed.queryLogQl();
+                        },
                         () -> {
                             raw.query();
                             pushed.query();
@@ -352,7 +382,9 @@ class AllFeaturesUpgradeRun {
         assertThat(RemoteBlocks.hasPacks(store))
                 .as("packs before the finalization")
                 .isEqualTo(supported.contains(FormatLevel.PACKS.release()));
-        assertThat(RemoteBlocks.hasCompressedManifest(store)).isFalse();
+        assertThat(RemoteBlocks.hasCompressedManifest(store))
+                .as("compressed manifests before the finalization")
+                .isEqualTo(supported.contains(FormatLevel.MANY_COLLECTIONS.release()));
     }
 
     private static int formatLevel(Node node) throws IOException {

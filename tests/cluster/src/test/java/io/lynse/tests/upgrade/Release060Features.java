@@ -19,7 +19,7 @@ import java.util.Map;
 /**
  * Adds what release 0.6.0 stores in the format versions 16 and 17: removed vectors, mapped graphs,
  * snapshots with both, and erasures. With that release, {@link Release050Features} also writes drop
- * records and the log layout of version 18. The finalized cluster writes {@link Release070Formats}.
+ * records and the log layout of version 18.
  */
 final class Release060Features implements AddedFeatures {
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -29,7 +29,7 @@ final class Release060Features implements AddedFeatures {
     private final Release050Features earlier;
     private final IndexedArticles migrated;
     private final ChangingModels models;
-    private final Release070Formats newFormats;
+    private final FormatLevel level;
     private final List<String> erasureIds = new ArrayList<>();
     private Operation restoreSnapshot = () -> {};
     private boolean rolledBack;
@@ -39,13 +39,13 @@ final class Release060Features implements AddedFeatures {
             RoundRobin client,
             RoundRobin qdrantClient,
             Release050Features earlier,
-            Release070Formats newFormats) {
+            FormatLevel level) {
         this.cluster = cluster;
         this.client = client;
         this.earlier = earlier;
         migrated = new IndexedArticles(qdrantClient, "migrated");
         models = new ChangingModels(client);
-        this.newFormats = newFormats;
+        this.level = level;
     }
 
     @Override
@@ -53,7 +53,7 @@ final class Release060Features implements AddedFeatures {
         for (Node node : cluster.nodes()) {
             eventually(() ->
                     assertThat(node.api().clusterInfo().path("format_level").asInt(0))
-                            .isEqualTo(FormatLevel.LOG_LAYOUT.number()));
+                            .isEqualTo(level.number()));
         }
         migrated.create();
         reviseAndErase();
@@ -85,7 +85,6 @@ final class Release060Features implements AddedFeatures {
     public void continueAfterUpgrade() throws IOException {
         earlier.continueAfterUpgrade();
         restoreAndTakeSnapshot();
-        newFormats.assertUnused();
     }
 
     @Override
@@ -107,11 +106,6 @@ final class Release060Features implements AddedFeatures {
     }
 
     @Override
-    public void useNewFormats() throws IOException {
-        newFormats.write();
-    }
-
-    @Override
     public List<Operation> backupChecks() {
         var checks = new ArrayList<>(earlier.backupChecks());
         checks.addAll(currentContents());
@@ -125,8 +119,7 @@ final class Release060Features implements AddedFeatures {
     }
 
     private List<Operation> currentContents() {
-        return List.of(
-                migrated.currentContents(), models.currentContents(), newFormats.currentContents());
+        return List.of(migrated.currentContents(), models.currentContents());
     }
 
     /** The erasure rewrites the segment, with its index files and its mapped graph. */

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * rate, more than 1,000 streams in one shard group, and long time slices. {@link
  * AllFeaturesUpgradeRun} checks the compressed manifests of version 19 for every release.
  */
-final class Release070Formats {
+final class Release070Formats implements AddedFeatures {
     private static final String TRACES = "traces";
     private static final String TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736";
 
@@ -51,11 +51,27 @@ final class Release070Formats {
     }
 
     /** Checks that the upgraded cluster writes none of these formats before the finalization. */
-    void assertUnused() throws IOException {
+    @Override
+    public void continueAfterUpgrade() throws IOException {
         assertThat(RemoteBlocks.summarizedStreams(store)).isEmpty();
         assertThat(RemoteBlocks.hasBlockLists(store)).as("block lists").isFalse();
         ApiResponse refusal = cluster.node(0).api().post("/cluster/set-retention", SET_RATE);
         assertThat(refusal.status()).as(refusal::text).isEqualTo(409);
+    }
+
+    @Override
+    public void useNewFormats() throws IOException {
+        write();
+    }
+
+    @Override
+    public List<ContinuousLoad.Operation> backupChecks() {
+        return List.of(check);
+    }
+
+    @Override
+    public void verifyAll() throws IOException {
+        check.run();
     }
 
     void write() throws IOException {
