@@ -8,8 +8,14 @@ import io.lynse.http.auth.KeyQuota;
  *
  * @param used the use before the request
  * @param added what the request would add
+ * @param ofDefinitions whether the amounts are those of definitions instead of data
  */
-record Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
+record Excess(
+        Allowance allowance, KeyQuota.Kind kind, long used, long added, boolean ofDefinitions) {
+    Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
+        this(allowance, kind, used, added, false);
+    }
+
     /**
      * @param showsUse false if the use includes that of other tenants
      */
@@ -19,9 +25,11 @@ record Excess(Allowance allowance, KeyQuota.Kind kind, long used, long added) {
                     case MAX_COLLECTIONS -> "Drop a collection";
                     case MAX_STREAMS -> "Drop a stream";
                     default ->
-                            "Drop data, delete snapshots, shorten descriptions and properties, or"
-                                    + " delete rows and compact their"
-                                    + " collection";
+                            ofDefinitions
+                                    ? "This quota also limits definitions. Shorten descriptions"
+                                            + " and properties, or drop collections and aliases"
+                                    : "Drop data, delete snapshots, or delete rows and compact"
+                                            + " their collection";
                 };
         String use =
                 showsUse ? ": it uses %s, and the request would add %s".formatted(used, added) : "";

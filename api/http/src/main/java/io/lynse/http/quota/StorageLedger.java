@@ -24,10 +24,16 @@ import java.util.function.Supplier;
  * I/O, and is thread-safe.
  */
 final class StorageLedger {
-    /** The data in a scope. */
-    record Use(long bytes, long streams) {
+    /** Even the smallest quota leaves this room for definitions. */
+    private static final long DEFINITION_BYTES_MIN = 64 << 10;
+
+    /** The data in a scope. Definitions are counted apart, so they take no room from data. */
+    record Use(long bytes, long definitionBytes, long streams) {
         Use plus(Use other) {
-            return new Use(bytes + other.bytes, streams + other.streams);
+            return new Use(
+                    bytes + other.bytes,
+                    definitionBytes + other.definitionBytes,
+                    streams + other.streams);
         }
     }
 
@@ -104,12 +110,10 @@ final class StorageLedger {
             for (Allowance allowance : allowances) {
                 KeyScope scope = allowance.scope();
                 Use added = sum(rest, scope, this::isNew);
-                long room = allowance.quota().limit(STORED_BYTES) - added.bytes;
-                long used = useOf(scope).bytes;
-                if (added.bytes > 0 && used > room) {
-                    var excess = new Excess(allowance, STORED_BYTES, used, added.bytes);
-                    return new Decision(
-                            Map.of(), excess, overStreams, baseline.of(scope).bytes <= room);
+                Excess excess = excessOf(allowance, useOf(scope), added);
+                if (excess != null) {
+                    boolean measuredFits = excessOf(allowance, baseline.of(scope), added) == null;
+                    return new Decision(Map.of(), excess, overStreams, measuredFits);
                 }
                 sums.put(scope, pendingOf(scope).plus(added));
             }
@@ -119,6 +123,17 @@ final class StorageLedger {
             rest.forEach(pending::add);
             return new Decision(rest, null, overStreams, false);
         }
+    }
+
+    private static @Nullable Excess excessOf(Allowance allowance, Use used, Use added) {
+        long limit = allowance.quota().limit(STORED_BYTES);
+        if (added.bytes > 0 && used.bytes > limit - added.bytes)
+            return new Excess(allowance, STORED_BYTES, used.bytes, added.bytes);
+        long room = Math.max(limit, DEFINITION_BYTES_MIN) - added.definitionBytes;
+        if (added.definitionBytes > 0 && used.definitionBytes > room)
+            return new Excess(
+                    allowance, STORED_BYTES, used.definitionBytes, added.definitionBytes, true);
+        return null;
     }
 
     private Map<String, Excess> refusedStreams(
@@ -190,13 +205,19 @@ final class StorageLedger {
     private static Use sum(
             Map<StoredItem, Long> items, KeyScope scope, Predicate<StoredItem> countsAsStream) {
         long bytes = 0;
+        long definitionBytes = 0;
         long streams = 0;
         for (Map.Entry<StoredItem, Long> each : items.entrySet()) {
             if (!each.getKey().isIn(scope)) continue;
-            bytes += each.getValue();
+            switch (each.getKey()) {
+                case StoredItem.Definition _, StoredItem.Database _ ->
+                        definitionBytes += each.getValue();
+                case StoredItem.Rows _, StoredItem.Events _, StoredItem.Snapshots _ ->
+                        bytes += each.getValue();
+            }
             if (each.getKey() instanceof StoredItem.Events && countsAsStream.test(each.getKey()))
                 streams++;
         }
-        return new Use(bytes, streams);
+        return new Use(bytes, definitionBytes, streams);
     }
 }

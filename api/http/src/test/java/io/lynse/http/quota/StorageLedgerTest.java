@@ -49,6 +49,20 @@ class StorageLedgerTest {
     }
 
     @Test
+    void definitionsAndDataTakeNoRoomFromEachOther() {
+        var definition = new StoredItem.Definition(new CollectionName("shop", "items"));
+        long room = 64 << 10;
+        measure(Map.of(ROWS, 50L, definition, room - 10));
+
+        assertThat(reserve(ROWS, 50).admitsAll()).isTrue();
+        assertThat(reserve(definition, 10).admitsAll()).isTrue();
+
+        assertThat(usedBytes()).isEqualTo(100);
+        assertThat(reserve(definition, 1).overBytes().message(true))
+                .contains("stored_bytes=100", "uses " + room, "definitions");
+    }
+
+    @Test
     void aWriteThatOverlapsAMeasurementStillCountsAfterIt() {
         StorageLedger.Decision running = reserve(ROWS, 30);
         ledger.update(() -> {
@@ -65,7 +79,7 @@ class StorageLedgerTest {
     void aFailedWriteReleasesItsBytesAndItsStream() {
         ledger.settle(reserve(new StoredItem.Events("s1"), 90).reserved(), false);
 
-        assertThat(ledger.useOf(SCOPE)).isEqualTo(new StorageLedger.Use(0, 0));
+        assertThat(ledger.useOf(SCOPE)).isEqualTo(new StorageLedger.Use(0, 0, 0));
     }
 
     @Test
