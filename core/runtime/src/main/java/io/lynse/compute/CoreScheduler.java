@@ -29,6 +29,9 @@ import java.util.function.LongSupplier;
  * then by rank, then to the longest wait. That rule alone would let a steady flow of small queries
  * starve all others, so every fourth choice takes the longest wait.
  *
+ * <p><b>Small reads do not wait for log queries,</b> which can pause only between two chunks. A
+ * pool task of a small query starts beside such a thread, and that thread pauses when it can.
+ *
  * <p><b>Leases.</b> A core from {@link #acquire} is a lease, which its thread renews at each
  * checkpoint. If the thread blocks, for example on a slow client or on a shard in the same process,
  * waiting work takes the core. The core of a {@link Task} does not expire, because a running task
@@ -207,6 +210,9 @@ public final class CoreScheduler {
         boolean granted = grantNext(queries, deferredBatch, startable);
         while (granted) granted = grantNext(queries, null, startable);
         do {
+            granted = grantBesideLogQuery(deferredBatch, startable);
+        } while (granted);
+        do {
             granted = grantNext(builds, null, startable);
         } while (granted);
         publishCounts();
@@ -226,8 +232,33 @@ public final class CoreScheduler {
     @GuardedBy("this")
     private boolean grantNext(Share share, @Nullable Object deferredBatch, List<Task> startable) {
         CoreTicket next = freeCores(share) > 0 ? choose(share, deferredBatch) : null;
-        if (next == null) return false;
-        share.waiting.remove(next);
+        if (next != null) start(next, startable);
+        return next != null;
+    }
+
+    @GuardedBy("this")
+    private boolean grantBesideLogQuery(@Nullable Object deferredBatch, List<Task> startable) {
+        if (queries.waiting.isEmpty() || freeCoresForSmallTasks() <= 0) return false;
+        for (CoreTicket ticket : queries.waiting) {
+            if (ticket instanceof Task task
+                    && task.queryNanos() < PRIORITY_UNIT_NANOS
+                    && (task.isStarted || task.queue.mayStart(task, deferredBatch))) {
+                start(task, startable);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int freeCoresForSmallTasks() {
+        int free = freeCores(queries);
+        for (CoreTicket ticket : queries.running) if (!(ticket instanceof Task)) free++;
+        return free;
+    }
+
+    @GuardedBy("this")
+    private void start(CoreTicket next, List<Task> startable) {
+        next.share.waiting.remove(next);
         grant(next);
         if (next instanceof Task task && !task.isStarted) {
             task.queue.markStarted(task);
@@ -235,7 +266,6 @@ public final class CoreScheduler {
         } else if (next.thread != Thread.currentThread()) {
             LockSupport.unpark(next.thread);
         }
-        return true;
     }
 
     private static @Nullable CoreTicket choose(Share share, @Nullable Object deferredBatch) {
@@ -266,7 +296,7 @@ public final class CoreScheduler {
     }
 
     private void publishCounts() {
-        assert queries.running.size() <= cores && builds.running.size() <= cores;
+        assert queries.running.size() <= 2 * cores && builds.running.size() <= cores;
         queries.freeCores = freeCores(queries);
         queries.waitingCount = queries.waiting.size();
         builds.freeCores = freeCores(builds);
@@ -276,7 +306,8 @@ public final class CoreScheduler {
     @GuardedBy("this")
     private void grant(CoreTicket ticket) {
         assert !ticket.hasCore : "a thread would hold two cores";
-        assert freeCores(ticket.share) > 0 : "no core is free";
+        assert (ticket instanceof Task ? freeCoresForSmallTasks() : freeCores(ticket.share)) > 0
+                : "no core is free";
         long now = nanoClock.getAsLong();
         ticket.share.running.add(ticket);
         ticket.grantedAtNanos = now;

@@ -178,15 +178,35 @@ class CoreSchedulerTest {
     void poolsAndLogQueriesShareTheCoresAndPoolTasksWinATie() throws InterruptedException {
         try (var vectors = new ComputePool("vectors-", scheduler, 1);
                 var qdrant = new ComputePool("qdrant-", scheduler, 1)) {
-            CoreTicket holder = running();
+            var holder = new CompletableFuture<Boolean>();
+            vectors.execute(holder::join);
             enqueue("log", scheduler.newQuery(QueryControl.NONE));
             vectors.execute(() -> order.add(Thread.currentThread().getName()));
             qdrant.execute(() -> order.add(Thread.currentThread().getName()));
             assertThat(scheduler.waitingCount()).isEqualTo(3);
 
-            scheduler.release(holder);
+            holder.complete(true);
 
             assertThat(finishedOrder()).containsExactly("vectors-0", "qdrant-0", "log");
+        }
+    }
+
+    @Test
+    void smallTasksDoNotWaitForALogQueryButForEachOther() {
+        try (var pool = new ComputePool("vectors-", scheduler, 2)) {
+            CoreTicket log = running();
+            var first = new CompletableFuture<Boolean>();
+            var second = new CompletableFuture<Boolean>();
+
+            pool.execute(first::join);
+            assertThat(scheduler.waitingCount()).isZero();
+            pool.execute(() -> second.complete(log.hasCore()));
+            assertThat(scheduler.waitingCount()).isOne();
+
+            clock.addAndGet(CoreScheduler.SLICE_NANOS);
+            assertThat(scheduler.renew(log)).as("the log query may continue").isFalse();
+            first.complete(true);
+            assertThat(second.join()).as("the log query still had its core").isTrue();
         }
     }
 
@@ -194,7 +214,9 @@ class CoreSchedulerTest {
     void aQueryThatWaitsForAPoolTaskLosesItsCoreToThatTask() {
         try (var pool = new ComputePool("vectors-", scheduler, 1)) {
             CoreTicket caller = running();
-            Deadline deadline = Deadline.after(Duration.ofSeconds(50));
+            var longQuery = new QueryControl();
+            longQuery.addCpuNanos(CoreScheduler.PRIORITY_UNIT_NANOS);
+            Deadline deadline = Deadline.after(Duration.ofSeconds(50)).controlledBy(longQuery);
             var callerHadCore =
                     CompletableFuture.supplyAsync(
                             () -> pool.invoke(RequestMemory.unbounded(), deadline, caller::hasCore),
