@@ -12,7 +12,7 @@
 
   <groupId>io.lynse</groupId>
   <artifactId>lynse</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Lynse</name>
   <description>A replicated database for vectors and logs</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>lynse-coordinator-service</artifactId>
   <description>The coordinator: routes requests, merges search results and runs failover</description>

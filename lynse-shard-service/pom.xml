@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lynse</groupId>
     <artifactId>lynse</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>lynse-shard-service</artifactId>
   <description>The shard node: serves the engine over HTTP and gRPC, and replicates its log</description>
