@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 class StorageLedgerTest {
     private static final StoredItem ROWS = new StoredItem.Rows(new CollectionName("shop", "items"));
@@ -58,7 +59,7 @@ class StorageLedgerTest {
         assertThat(reserve(definition, 10).admitsAll()).isTrue();
 
         assertThat(usedBytes()).isEqualTo(100);
-        assertThat(reserve(definition, 1).overBytes().message(true))
+        assertThat(Objects.requireNonNull(reserve(definition, 1).overBytes()).message(true))
                 .contains("stored_bytes=100", "uses " + room, "definitions");
     }
 
@@ -104,7 +105,7 @@ class StorageLedgerTest {
 
         assertThat(ledger.reserve(write, SHOP, false).reserved()).isEmpty();
         assertThat(ledger.reserve(write, SHOP, true).overStreams()).containsOnlyKeys("s3");
-        assertThat(ledger.useOf(SCOPE)).isEqualTo(new StorageLedger.Use(21, 2));
+        assertThat(ledger.useOf(SCOPE)).isEqualTo(new StorageLedger.Use(21, 0, 2));
         assertThat(reserve(new StoredItem.Events("s2"), 1).admitsAll()).isTrue();
     }
 

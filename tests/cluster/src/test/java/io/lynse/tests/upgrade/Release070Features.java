@@ -47,7 +47,9 @@ final class Release070Features implements AddedFeatures {
 
     @Override
     public List<Operation> backupChecks() {
-        var checks = new ArrayList<>(List.of(formats.currentContents(), this::verifyGroups));
+        var checks = new ArrayList<Operation>();
+        checks.add(formats.currentContents());
+        checks.add(this::verifyGroups);
         for (NumberedRows rows : small) {
             int count = rows.count();
             checks.add(() -> rows.verifyFirst(count));

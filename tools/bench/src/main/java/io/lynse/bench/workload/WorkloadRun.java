@@ -179,7 +179,9 @@ final class WorkloadRun {
     }
 
     private List<LocalServers> allServers() {
-        return Stream.of(local, victoriaLogs).filter(Objects::nonNull).toList();
+        if (local == null) return List.of();
+        LocalServers logs = victoriaLogs;
+        return logs == null ? List.of(local) : List.of(local, logs);
     }
 
     void restart(@Nullable String heap) throws IOException, InterruptedException {
