@@ -79,6 +79,8 @@ class GroupFailuresIT extends TwoGroupTestBase {
         cluster.a.restart();
         add(Ids.range(0, 20), vectors(20));
         assertThat(cluster.epoch(SG0)).isGreaterThan(before);
+        // The monitor counts the promotion after its commit, which the write may see first.
+        await().until(() -> cluster.promotions.count(SG0, PromotionCause.RESTARTED) > 0);
         assertThat(cluster.promotions.count(SG0, PromotionCause.RESTARTED)).isOne();
         assertThat(cluster.epoch(SG1)).isEqualTo(new Epoch(1));
         assertThat(
