@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
  * then by rank, then to the longest wait. That rule alone would let a steady flow of small queries
  * starve all others, so every fourth choice takes the longest wait.
  *
- * <p><b>Small reads do not wait for log queries,</b> which can pause only between two chunks. A
- * pool task of a small query starts beside such a thread, and that thread pauses when it can.
+ * <p><b>Small reads do not wait for log queries,</b> which rarely pause within a chunk. A pool task
+ * of a small query starts beside such a thread, and that thread pauses when it can.
  *
  * <p><b>Leases.</b> A core from {@link #acquire} is a lease, which its thread renews at each
  * checkpoint. If the thread blocks, for example on a slow client or on a shard in the same process,
