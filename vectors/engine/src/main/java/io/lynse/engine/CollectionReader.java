@@ -151,14 +151,17 @@ final class CollectionReader {
             Query.Options options,
             RequestMemory memory,
             Deadline deadline) {
-        return views.readMatching(
+        return views.withView(
                 id,
-                options.where(),
-                memory,
-                deadline,
-                rows -> {
+                (_, view) -> {
+                    FilteredRows rows = views.scope(view, options.where(), memory, deadline);
                     views.record(id).removedVectors().requireSparse(field);
-                    return sparse.search(rows, field, query, options, memory, deadline);
+                    return views.run(
+                            view,
+                            sparse.isShort(rows, field, query, options.k()),
+                            memory,
+                            deadline,
+                            () -> sparse.search(rows, field, query, options, memory, deadline));
                 });
     }
 
@@ -169,12 +172,17 @@ final class CollectionReader {
             @Nullable Condition corpus,
             RequestMemory memory,
             Deadline deadline) {
-        return views.readMatching(
+        return views.withView(
                 id,
-                corpus,
-                memory,
-                deadline,
-                rows -> sparse.statistics(rows, field, query, memory, deadline));
+                (_, view) -> {
+                    FilteredRows rows = views.scope(view, corpus, memory, deadline);
+                    return views.run(
+                            view,
+                            sparse.isShort(rows, field, query, 0),
+                            memory,
+                            deadline,
+                            () -> sparse.statistics(rows, field, query, memory, deadline));
+                });
     }
 
     TextStatistics textStatistics(

@@ -249,15 +249,27 @@ final class ViewRunner {
         return Deadline.after(DEFAULT_TIMEOUT);
     }
 
+    /**
+     * Runs a read on the pool. A short one starts on the calling thread, and must be repeatable.
+     */
+    <T> T run(
+            ReadView view,
+            boolean isShort,
+            RequestMemory memory,
+            Deadline deadline,
+            ReadView.ReadTask<T> task) {
+        // Only the pool checks the deadline.
+        return isShort && !deadline.passed()
+                ? pool.invokeShort(memory, deadline, () -> view.runRetained(task))
+                : runOnPool(view, memory, deadline, task);
+    }
+
     /** Returns a runner that starts short steps on the calling thread. */
     RowReader.Runner runner(ReadView view, RequestMemory memory, Deadline deadline) {
         return new RowReader.Runner() {
             @Override
             public <T> T run(boolean isShort, ReadView.ReadTask<T> step) {
-                // Only the pool checks the deadline.
-                return isShort && !deadline.passed()
-                        ? pool.invokeShort(memory, deadline, () -> view.runRetained(step))
-                        : runOnPool(view, memory, deadline, step);
+                return ViewRunner.this.run(view, isShort, memory, deadline, step);
             }
         };
     }

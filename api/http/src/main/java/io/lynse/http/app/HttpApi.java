@@ -1,6 +1,7 @@
 package io.lynse.http.app;
 
 import io.lynse.backend.Backend;
+import io.lynse.compute.Carriers;
 import io.lynse.config.settings.AuditSettings;
 import io.lynse.config.settings.ClientSettings;
 import io.lynse.config.settings.HttpApiSettings;
@@ -74,6 +75,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 
 import jakarta.servlet.Filter;
 
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -466,5 +468,10 @@ public class HttpApi {
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + position);
         registration.addUrlPatterns("/*");
         return registration;
+    }
+
+    @Bean
+    InitializingBean spareCarrier() {
+        return Carriers::addSpare;
     }
 }

@@ -218,6 +218,11 @@ final class ExactSearch {
         return true;
     }
 
+    /** Returns whether the graph codes of the selected rows are faster to scan than all rows. */
+    static boolean isSelective(SearchedPart part) {
+        return part.size() < part.part().size() / ROWS_PER_GRAPH_CODE;
+    }
+
     /**
      * Runs scans on the codes of the segment's graph, if it is loaded. Quantized vectors are faster
      * for a scan of most rows.
@@ -235,7 +240,7 @@ final class ExactSearch {
             SearchedPart part = each.part();
             QueryScan scan = each.scan();
             ComputePool.checkpoint();
-            boolean selective = part.size() < vectors.size() / ROWS_PER_GRAPH_CODE;
+            boolean selective = isSelective(part);
             boolean suitable =
                     scan.k() <= ViewSearch.SHARED_K_MAX
                             && (selective

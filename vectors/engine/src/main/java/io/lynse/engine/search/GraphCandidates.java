@@ -23,7 +23,7 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     private static final int ROWS_PER_CODE_VISIT = 5;
 
     /** Scanning the code of one selected row takes as long as scanning this many rows. */
-    private static final int ROWS_PER_CODE = 2;
+    static final int ROWS_PER_CODE = 2;
 
     /** Still wider than the beam with which a build checks that a row is found by its vector. */
     private static final int NARROW_BEAM = 48;

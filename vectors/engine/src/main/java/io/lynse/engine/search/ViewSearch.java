@@ -1,5 +1,6 @@
 package io.lynse.engine.search;
 
+import io.lynse.engine.vector.hnsw.SegmentGraph;
 import io.lynse.engine.vector.kernels.ScanOptions;
 import io.lynse.engine.view.ReadView;
 import io.lynse.engine.view.SegmentView;
@@ -38,8 +39,11 @@ record ViewSearch(
     /** The cost of a short scan, about 0.1 ms. A longer scan gains from sharing. */
     private static final long SHORT_SCAN_COST = 2 << 20;
 
-    /** The cost of a short index search, which is never shared: under 1 ms. */
-    private static final long SHORT_INDEX_COST = 20 << 20;
+    /**
+     * The cost of a short search that is never shared, about 3 ms. On a busy machine, each of the
+     * two handovers to and from the pool can take as long.
+     */
+    private static final long SHORT_INDEX_COST = 64 << 20;
 
     private static final long HIT_COST = 4 << 10;
 
@@ -48,7 +52,7 @@ record ViewSearch(
         double cost = (double) Math.min(options.k(), view.counts().live()) * HIT_COST;
         for (SearchedPart part : parts) {
             if (part.size() == 0) continue;
-            long rows = part.scanCost();
+            long rows = scanCost(part);
             if (index != null) rows = Math.min(rows, index.cost(part, options.k(), options.beam()));
             cost += (double) rows * view.dimension() * componentCost(part);
         }
@@ -60,7 +64,7 @@ record ViewSearch(
         double cost = 0;
         for (List<PartScan> pass : passes) {
             SearchedPart part = pass.getFirst().part();
-            long rows = index == null ? part.scanCost() : index.scanCost(part);
+            long rows = index == null ? scanCost(part) : index.scanCost(part);
             cost += (double) rows * pass.size() * view.dimension() * componentCost(part);
         }
         return cost <= SHORT_INDEX_COST;
@@ -71,9 +75,27 @@ record ViewSearch(
         return isMostlyScan() && ScanOptions.supports(metric) && options.k() <= SHARED_K_MAX;
     }
 
-    /** Returns whether there is no index, or the segments that it lacks dominate the work. */
+    private long scanCost(SearchedPart part) {
+        return scansSelectedCodes(part)
+                ? (long) GraphCandidates.ROWS_PER_CODE * part.size()
+                : part.scanCost();
+    }
+
+    /** Such a scan, as of one tenant, reads only its own rows, and gains nothing from sharing. */
+    private boolean scansSelectedCodes(SearchedPart part) {
+        if (part.size() == 0 || !ExactSearch.isSelective(part)) return false;
+        SegmentGraph graph = part.part().graph(metric);
+        return graph != null && Searcher.scansCodes(graph, options.k());
+    }
+
+    /** Returns whether the work is dominated by scans that neither an index nor codes replace. */
     private boolean isMostlyScan() {
-        if (index == null) return true;
+        if (index == null) {
+            long balance = 0;
+            for (SearchedPart part : parts)
+                balance += scansSelectedCodes(part) ? -scanCost(part) : scanCost(part);
+            return balance >= 0;
+        }
         long unindexedRows = 0;
         for (SearchedPart part : parts) {
             if (part.part() instanceof SegmentView && !part.isSparse() && !index.covers(part))

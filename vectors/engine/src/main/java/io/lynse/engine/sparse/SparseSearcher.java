@@ -43,10 +43,36 @@ public final class SparseSearcher {
     private static final int COMPONENTS_MAX = 65_536;
     private static final long COMPONENT_BYTES = 128;
 
+    /** A search skips most postings of frequent terms, so this many take about a millisecond. */
+    private static final long SHORT_POSTINGS_MAX = 500_000;
+
+    private static final int SHORT_COMPONENTS_MAX = 64;
+    private static final int SHORT_HITS_MAX = 256;
+
     private final SegmentIndexCache cache;
 
     public SparseSearcher(SegmentIndexCache cache) {
         this.cache = cache;
+    }
+
+    /**
+     * Returns whether a search may run on its caller's thread. It then builds no index for a
+     * segment, and can be repeated on the pool.
+     */
+    public boolean isShort(FilteredRows scope, @Nullable String name, SparseVector query, int k) {
+        if (k > SHORT_HITS_MAX || query.size() > SHORT_COMPONENTS_MAX) return false;
+        var key = new SparseIndexKey(new SparseField(name));
+        List<ViewPart> parts = scope.view().parts();
+        long postings = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            if (!(parts.get(i) instanceof SegmentView segment)
+                    || !mayHaveVectors(segment, scope.selected(i))) continue;
+            InvertedIndex index = cache.find(segment, key);
+            if (index == null) return false;
+            for (PostingScorer.Term term : lookUp(query, index))
+                postings += index.count(term.number());
+        }
+        return postings <= SHORT_POSTINGS_MAX;
     }
 
     /**

@@ -184,6 +184,22 @@ class SharedScansIT {
         }
     }
 
+    @Test
+    void anExactScanOfATenantsGraphCodesIsShortAndNotShared() {
+        add(11 * SEGMENT_ROWS);
+        collection.flush();
+        assertThat(request(everyNth(view(), 20), Metric.IP, TEN, 4))
+                .matches(request -> request.isSharable() && !request.isShort());
+
+        collection.requestIndex(GraphRequest.of(new GraphSpec(Metric.IP, 4, 16)));
+        assertThat(collection.indexBuilt()).succeedsWithin(Duration.ofMinutes(2));
+
+        assertThat(request(everyNth(view(), 20), Metric.IP, TEN, 4))
+                .matches(request -> request.isShort() && !request.isSharable());
+        assertThat(request(FilteredRows.all(view()), Metric.IP, TEN, 4))
+                .matches(request -> request.isSharable() && !request.isShort());
+    }
+
     private ViewSearch graphRequest() {
         ViewSearch exact = request(FilteredRows.all(view()), Metric.IP, TEN, 1);
         var graph = new GraphCandidates(new HnswIndex(new GraphSpec(Metric.IP, 16, 128), 64));
@@ -235,7 +251,7 @@ class SharedScansIT {
                         ScanKernels.best(),
                         quantized,
                         new FilterCache(new SegmentIndexCache(0)));
-        ViewSearch exactRequest = request(FilteredRows.all(view()), Metric.IP, TEN, 200);
+        ViewSearch exactRequest = request(FilteredRows.all(view()), Metric.IP, TEN, 640);
         ApproximateIndex findsNothing = (_, _, _, _, _) -> null;
         var request =
                 new ViewSearch(

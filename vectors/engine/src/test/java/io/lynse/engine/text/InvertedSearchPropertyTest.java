@@ -197,6 +197,23 @@ class InvertedSearchPropertyTest {
     }
 
     @Test
+    void aSparseSearchIsShortOnlyIfItBuildsNoIndexAndWantsFewHits() throws IOException {
+        open(1);
+        upsert(1, 2, 3);
+        attach(1, 2, 3);
+        groups.getFirst().flush();
+        FilteredRows all = FilteredRows.all(capture().views().getFirst());
+        var sparse = new SparseSearcher(cache);
+        var query = SparseVector.of(new long[] {0}, new float[] {1});
+        assertThat(sparse.isShort(all, null, query, 10)).isFalse();
+
+        sparse.search(all, null, query, new Query.Options(10, false, 0), MEMORY, LATER);
+
+        assertThat(sparse.isShort(all, null, query, 10)).isTrue();
+        assertThat(sparse.isShort(all, null, query, 1_000)).isFalse();
+    }
+
+    @Test
     void refusesOversizedAndExpiredQueries() {
         open(1);
         upsert(1, 2, 3);
