@@ -62,6 +62,12 @@ public final class ComputePool implements AutoCloseable {
     static final Duration SHORT_TIME_MAX = Duration.ofMillis(10);
 
     /**
+     * A virtual thread has no CPU clock, so a short task is charged its elapsed time, up to this
+     * limit. A garbage collection or a busy machine must not make its query look expensive.
+     */
+    static final Duration SHORT_CHARGE_MAX = Duration.ofMillis(3);
+
+    /**
      * A slow short task adds this to {@link #slowScore}, and a fast one subtracts 1. The score
      * therefore grows only if over a fifth of the tasks are slow. A single slow task proves
      * nothing, because the operating system or the garbage collector may have paused it.
@@ -235,15 +241,16 @@ public final class ComputePool implements AutoCloseable {
     }
 
     /**
-     * Runs a task that should take well under a millisecond, with the errors of {@link #invokeAll}.
-     * The task runs on the calling thread, which saves two context switches. It runs on the pool if
-     * as many callers are computing as the pool has cores, if many recent short tasks were slow, or
-     * if its query has already used much CPU time.
+     * Runs a task that should take at most a few milliseconds, with the errors of {@link
+     * #invokeAll}. The task runs on the calling thread, which saves two context switches. It runs
+     * on the pool if as many callers are computing as the pool has cores, if many recent short
+     * tasks were slow, or if its query has already used much CPU time.
      *
      * @param task must be repeatable: if it is slow, it ends at a checkpoint and restarts on the
      *     pool
      */
     public <T> T invokeShort(RequestMemory memory, Deadline deadline, Callable<T> task) {
+        scheduler.recordShortRead();
         if (slowScore.get() > SLOW_SCORE_LIMIT
                 || deadline.control().cpuNanos() > SHORT_TIME_MAX.toNanos()
                 // A restart would put the steps of the task into the profile twice.
@@ -263,9 +270,8 @@ public final class ComputePool implements AutoCloseable {
         } catch (Exception failure) {
             throw unchecked(failure);
         } finally {
-            // A virtual thread has no CPU clock. The limit hides most of a garbage collection.
             long elapsedNanos = nanoClock.getAsLong() - state.sliceStartNanos;
-            state.account.addCpuNanos(Math.min(elapsedNanos, SHORT_TIME_MAX.toNanos()));
+            state.account.addCpuNanos(Math.min(elapsedNanos, SHORT_CHARGE_MAX.toNanos()));
             load.decrementAndGet();
             callerPermits.release();
         }

@@ -48,6 +48,9 @@ public final class CoreScheduler {
     /** Builds need throughput and no low latency, so their threads alternate less often. */
     private static final long BUILD_SLICE_NANOS = Duration.ofMillis(100).toNanos();
 
+    /** For this long after a vector read, more of them are expected. */
+    static final long READS_EXPECTED_NANOS = Duration.ofMillis(100).toNanos();
+
     private static final int CHOICES_PER_OLDEST = 4;
 
     private static final CoreScheduler PROCESS =
@@ -79,6 +82,7 @@ public final class CoreScheduler {
     private final int cores;
     private final LongSupplier nanoClock;
     private final AtomicLong queryNumbers = new AtomicLong();
+    private volatile long readsExpectedUntilNanos;
 
     /** Creates a scheduler that is independent of {@linkplain #ofThisProcess the process's}. */
     public CoreScheduler(int cores) {
@@ -88,6 +92,7 @@ public final class CoreScheduler {
     CoreScheduler(int cores, LongSupplier nanoClock) {
         this.cores = cores;
         this.nanoClock = nanoClock;
+        readsExpectedUntilNanos = nanoClock.getAsLong();
         queries = new Share(Math.ceilDiv(cores, 2), SLICE_NANOS);
         builds = new Share(Math.max(1, cores / 2), BUILD_SLICE_NANOS);
         publishCounts();
@@ -114,6 +119,18 @@ public final class CoreScheduler {
     /** Returns whether queries want more cores than they may use. */
     public boolean isContended() {
         return queries.waitingCount > 0 || queries.freeCores < 0;
+    }
+
+    /** Records a read that runs on its caller's thread, without a core from this class. */
+    void recordShortRead() {
+        long until = nanoClock.getAsLong() + READS_EXPECTED_NANOS;
+        // Most calls only read the field, so the cores can share its cache line.
+        if (until - readsExpectedUntilNanos > SLICE_NANOS) readsExpectedUntilNanos = until;
+    }
+
+    /** Returns whether this process is serving short vector reads. */
+    public boolean hasShortReads() {
+        return readsExpectedUntilNanos - nanoClock.getAsLong() > 0;
     }
 
     /** Returns the number of cores that queries could take now. */

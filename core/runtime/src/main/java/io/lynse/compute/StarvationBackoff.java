@@ -49,9 +49,13 @@ public final class StarvationBackoff {
      * @param queryNanos the time that its query has computed so far
      */
     static long pauseNanos(long sliceNanos, long cpuNanos, long queryNanos) {
+        return queryNanos < LONG_QUERY_NANOS ? 0 : pauseNanos(sliceNanos, cpuNanos);
+    }
+
+    /** Returns how long a thread sleeps after a time slice, whatever it has computed before. */
+    static long pauseNanos(long sliceNanos, long cpuNanos) {
         long waitNanos = sliceNanos - cpuNanos;
-        if (queryNanos < LONG_QUERY_NANOS || waitNanos < sliceNanos / 4) return 0;
-        return Math.min(WAIT_FACTOR * waitNanos, PAUSE_NANOS_MAX);
+        return waitNanos < sliceNanos / 4 ? 0 : Math.min(WAIT_FACTOR * waitNanos, PAUSE_NANOS_MAX);
     }
 
     /** Marks the start of a time slice. */

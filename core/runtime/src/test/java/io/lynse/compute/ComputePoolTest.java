@@ -125,8 +125,9 @@ class ComputePoolTest {
                     return Thread.currentThread();
                 };
 
-        assertThat(pool.invokeShort(MEMORY, query, step)).isSameAs(Thread.currentThread());
-        pool.invokeShort(MEMORY, query, step);
+        // Each step is charged 3 ms, because a busy machine may have caused the rest of its time.
+        for (int i = 0; i < 4; i++)
+            assertThat(pool.invokeShort(MEMORY, query, step)).isSameAs(Thread.currentThread());
         assertThat(pool.invokeShort(MEMORY, query, step)).isNotSameAs(Thread.currentThread());
     }
 

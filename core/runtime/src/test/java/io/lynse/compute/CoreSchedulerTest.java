@@ -230,6 +230,20 @@ class CoreSchedulerTest {
     }
 
     @Test
+    void shortReadsAreExpectedForAWhileAfterTheLastOne() {
+        try (var pool = new ComputePool("vectors-", scheduler, 1)) {
+            assertThat(scheduler.hasShortReads()).isFalse();
+
+            pool.invokeShort(
+                    RequestMemory.unbounded(), Deadline.after(Duration.ofDays(1)), () -> 1);
+            assertThat(scheduler.hasShortReads()).isTrue();
+
+            clock.addAndGet(CoreScheduler.READS_EXPECTED_NANOS);
+            assertThat(scheduler.hasShortReads()).isFalse();
+        }
+    }
+
+    @Test
     void aWaitEndsWithItsQuery() {
         CoreTicket holder = running();
         Runnable timedOut =

@@ -1,6 +1,7 @@
 package io.lynse.query.budget;
 
 import io.lynse.compute.CoreTicket;
+import io.lynse.compute.DeferrableWork;
 import io.lynse.compute.StarvationBackoff;
 import io.lynse.query.api.QueryException;
 
@@ -50,6 +51,11 @@ public final class QueryWork {
     private final QueryBudget budget;
     private final CoreTicket ticket;
     private final StarvationBackoff backoff = new StarvationBackoff();
+
+    /** Short vector reads take no core from the scheduler, so only this makes room for them. */
+    private final DeferrableWork deferral =
+            new DeferrableWork(QueryThreads.SCHEDULER::hasShortReads);
+
     private @Nullable Scan scan;
     private long stepsLeft = CHECKPOINT_STEPS;
     private long allocatedBytes;
@@ -204,11 +210,15 @@ public final class QueryWork {
     private void checkpoint() {
         stepsLeft = CHECKPOINT_STEPS;
         requireRunning();
-        if (QueryThreads.SCHEDULER.renew(ticket)) return;
+        if (QueryThreads.SCHEDULER.renew(ticket)) {
+            deferral.sleepIfDue();
+            return;
+        }
         backoff.endSlice(ticket.queryNanos());
         if (!holdsUnchargedChunk || chargeChunk())
             QueryThreads.SCHEDULER.acquire(ticket, this::requireRunning);
         backoff.startSlice();
+        deferral.startSlice();
     }
 
     /** Returns whether the thread may pause. */

@@ -22,8 +22,13 @@ public final class BufferBudget {
         /** Returns false while a flush would fail or must wait for disk space. */
         boolean canFlush();
 
+        /** Returns by how much the largest memtable can grow until the replica has a backlog. */
+        long roomBytes();
+
         /** Returns whether a memtable has grown far beyond its flush threshold. */
-        boolean hasBacklog();
+        default boolean hasBacklog() {
+            return roomBytes() <= 0;
+        }
 
         void requestFlush();
     }
@@ -59,6 +64,13 @@ public final class BufferBudget {
 
     boolean isUnderPressure() {
         return exceeds(2 * recordUsage());
+    }
+
+    /** Returns by how much the memtables can grow before any apply thread waits. */
+    long roomBytes() {
+        long bytes = Math.max(memory.guaranteedBytes(), memory.capacity()) - usedBytes();
+        for (Holder holder : holders) bytes = Math.min(bytes, holder.roomBytes());
+        return bytes;
     }
 
     private boolean exceeds(long bytes) {

@@ -1,5 +1,6 @@
 package io.lynse.streams.flush;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
@@ -64,7 +65,8 @@ final class IdIndexQueue {
 
     private static void buildAndRelease(StoredSegment segment) {
         try {
-            segment.idIndex().build();
+            // Until the index exists, lookups read the filters of the segment's chunks.
+            new DeferrableWork(() -> true).run(segment.idIndex()::build);
         } catch (IOException | RuntimeException failure) {
             log.atWarn()
                     .addKeyValue("segment", segment.listed().fileName())

@@ -1,5 +1,6 @@
 package io.lynse.streams.flush;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.files.Shortage;
 import io.lynse.query.source.BatchChunk;
 import io.lynse.storage.resource.TaskGroup;
@@ -150,8 +151,10 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     /** One memtable can fill while another is flushed. More would only enlarge the heap. */
     @Override
-    public boolean hasBacklog() {
-        return table.totals().memtableBytesMax() / BACKLOG_FACTOR >= thresholdBytes;
+    public long roomBytes() {
+        long limitBytes =
+                BACKLOG_FACTOR * Math.min(thresholdBytes, Long.MAX_VALUE / BACKLOG_FACTOR);
+        return limitBytes - table.totals().memtableBytesMax();
     }
 
     @Override
@@ -227,7 +230,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         assert flushLock.isHeldByCurrentThread();
         if (batch.isEmpty()) return List.of();
         List<StoredSegment> segments =
-                output.writeAll(batch.stream().map(StreamFlusher::memtableOf).toList());
+                output.writeAll(batch.stream().map(this::memtableOf).toList());
         for (int i = 0; i < batch.size(); i++) {
             assert batch.get(i).isFlushedIn(segments.get(i)) : "a flush would change the events";
             table.publishFlush(batch.get(i), segments.get(i));
@@ -240,10 +243,20 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         return segments;
     }
 
-    private static SegmentOutput.Content memtableOf(EventBlock block) {
+    /** The encoding gives way to requests, as long as that delays no write. */
+    private SegmentOutput.Content memtableOf(EventBlock block) {
         return writer -> {
-            for (BatchChunk.Numbered each : block.buffer().batches())
-                writer.add(each.firstSequence(), each.batch());
+            List<BatchChunk.Numbered> batches = block.buffer().batches();
+            var schedule =
+                    new FlushSchedule(
+                            batches.stream().mapToLong(each -> each.batch().count()).sum(),
+                            budget.roomBytes());
+            new DeferrableWork(() -> schedule.isAhead(writer.encodedEvents(), budget.roomBytes()))
+                    .run(() -> {
+                        for (BatchChunk.Numbered each : batches)
+                            writer.add(each.firstSequence(), each.batch());
+                        writer.writeWindow();
+                    });
         };
     }
 

@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventRun;
 import io.lynse.events.model.FieldType;
@@ -235,8 +236,10 @@ final class ChunkEncoder {
         ColumnInfo templateInfo = templates.writeTemplates(out, content, frames);
         var fields = new ArrayList<ColumnInfo>();
         var fieldHashes = new long[count];
-        for (ColumnEncoder column : columns.values())
+        for (ColumnEncoder column : columns.values()) {
+            DeferrableWork.checkpoint();
             fields.add(column.writeField(out, content, frames, fieldHashes));
+        }
 
         var words = new WordIndex.Builder(out, frames.compression());
         words.addTemplates(templates.dictionary(), templateInfo.valuesBytes());

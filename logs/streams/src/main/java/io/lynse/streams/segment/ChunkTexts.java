@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.events.model.ReadableText;
 import io.lynse.query.expression.EscapeDecoder;
 import io.lynse.query.source.AsciiSearch;
@@ -83,6 +84,7 @@ public final class ChunkTexts {
             if (bounds.lengthMax() < lengthMin || !mayHaveDigit(bounds)) continue;
             for (int code = 1; code < column.codeCount(); code++) {
                 text.truncate(0);
+                DeferrableWork.checkpoint();
                 column.appendText(code, text);
                 consumer.accept(text.array(), 0, text.size());
             }
@@ -100,6 +102,7 @@ public final class ChunkTexts {
         var splitting = new BitSet();
         for (int code = 1; code < templates.codeCount(); code++) {
             text.truncate(0);
+            DeferrableWork.checkpoint();
             templates.appendText(code, text);
             var template = new RowTemplate(text.array());
             if (template.maySplit(each -> isInRun((byte) each))) {

@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.events.model.EventBatch;
 import io.lynse.events.model.EventBatchWriter;
 import io.lynse.events.model.EventRun;
@@ -49,6 +50,7 @@ public final class SegmentFileWriter implements AutoCloseable {
     private ChunkEncoder pending = new ChunkEncoder();
     private EventClusters window = new EventClusters();
     private long decodedBytes;
+    private long encodedEvents;
     private long length;
     private boolean countsLabels;
     private boolean finished;
@@ -101,16 +103,23 @@ public final class SegmentFileWriter implements AutoCloseable {
         else addRun(new EventClusters.Run(batch, 0, batch.count(), firstSequence, LabelSet.NONE));
     }
 
+    /** Returns the progress: how many events of the added batches are encoded. */
+    public long encodedEvents() {
+        return encodedEvents;
+    }
+
     private boolean clusters() {
         return windowBytes > 0;
     }
 
     private void add(EventBatch batch, IntToLongFunction sequences) throws IOException {
+        DeferrableWork.checkpoint();
         window.add(batch, sequences);
         if (window.isFull() || decodedBytes >= windowBytes) writeWindow();
     }
 
-    private void writeWindow() throws IOException {
+    /** Encodes and writes the added events, which {@link #finish} would otherwise do. */
+    public void writeWindow() throws IOException {
         for (List<EventClusters.Run> chunk : window.chunks()) {
             for (EventClusters.Run each : chunk) addRun(each);
             writePendingChunk();
@@ -127,6 +136,7 @@ public final class SegmentFileWriter implements AutoCloseable {
 
     private void addRun(EventClusters.Run events) throws IOException {
         for (int index = events.from(); index < events.to(); ) {
+            DeferrableWork.checkpoint();
             events.batch().reader(index).next(event);
             addEvent(events.firstSequence() + index - events.from(), event);
             int end = pending.addRepeats(events.batch(), index + 1, events.to(), run);
@@ -138,6 +148,7 @@ public final class SegmentFileWriter implements AutoCloseable {
                                     .readRaw(at, event)
                                     .setTime(events.batch().timeNanos(at)));
             }
+            encodedEvents += end - index;
             index = end;
         }
     }

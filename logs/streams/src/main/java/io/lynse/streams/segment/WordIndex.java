@@ -1,5 +1,6 @@
 package io.lynse.streams.segment;
 
+import io.lynse.compute.DeferrableWork;
 import io.lynse.streams.codec.BloomPages;
 import io.lynse.streams.codec.ByteCursor;
 import io.lynse.streams.codec.ByteSink;
@@ -78,6 +79,7 @@ record WordIndex(boolean splitsWords, ValueBounds literals, Map<Integer, WordFil
         }
 
         private void addLiterals(RowTemplate template, @Nullable WordKeys keys) {
+            DeferrableWork.checkpoint();
             splitsWords |= template.maySplitWords();
             for (int i = 0; i <= template.holeColumns().length; i++) {
                 literals.add(template.bytes(), template.literalStart(i), template.literalEnd(i));

@@ -32,8 +32,8 @@ class BufferBudgetTest {
         }
 
         @Override
-        public boolean hasBacklog() {
-            return false;
+        public long roomBytes() {
+            return Long.MAX_VALUE;
         }
 
         @Override
