@@ -8,6 +8,7 @@ import io.lynse.http.error.LogErrors;
 import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
+import io.lynse.http.ingest.ParseShare;
 import io.lynse.http.ingest.RequestOrigin;
 import io.lynse.http.routetable.Access;
 import io.lynse.http.routetable.Route;
@@ -56,11 +57,15 @@ public final class LokiPushProtocol implements ShipperProtocol {
         var events = new PushEvents(request, origin, !Tenant.streams(http).isEmpty());
         try {
             if (ShipperProtocol.hasType(http, "application/json")) {
-                new PushJsonReader(events, request.parser()).read(request.readAll(true));
+                ParseShare.ofThisProcess()
+                        .parse(
+                                request.readAll(true),
+                                new PushJsonReader(events, request.parser())::read);
             } else {
                 byte[] body = SnappyBody.decompress(request.readAll(false), request.memory());
                 request.setDecompressedBytes(body.length);
-                PushProtobufReader.read(body, events);
+                ParseShare.ofThisProcess()
+                        .parse(body, bytes -> PushProtobufReader.read(bytes, events));
             }
         } catch (InvalidProtocolBufferException | JsonSyntaxException invalid) {
             throw LogErrors.validation(
