@@ -41,9 +41,16 @@ public abstract sealed class EntryWriter permits StandaloneWriter, ReplicatedWri
      */
     public final ApplyResult write(EncodedEntry entry, RequestMemory memory, Deadline deadline) {
         ParsedEntry parsed = EntryValidator.parse(entry);
-        if (parsed.decoded().entry()
-                instanceof VectorOperation.ChangeRows(CollectionId id, RowChange change, _))
-            engine().prepareChange(id, change, deadline);
+        switch (parsed.decoded().entry()) {
+            case VectorOperation.ChangeRows(CollectionId id, RowChange change, _) -> {
+                engine().prepareChange(id, change, deadline);
+                engine().awaitMemtableRoom(id, deadline);
+            }
+            case VectorOperation.WriteRows rows -> engine().awaitMemtableRoom(rows.id(), deadline);
+            case VectorOperation.AttachVectors rows ->
+                    engine().awaitMemtableRoom(rows.id(), deadline);
+            default -> {}
+        }
         return ApplyWaiter.await(
                 engine().inFlightWrites().track(() -> checkAndSubmit(parsed, memory, deadline)),
                 deadline);

@@ -308,6 +308,21 @@ public final class Engine implements RowSource, AutoCloseable {
         vectors.rewrites.prepare(id, change, deadline);
     }
 
+    /**
+     * Waits while the collection's memtable is nearly full. Call it before the submission of rows.
+     * Blocks for about half of the remaining time at most.
+     */
+    public void awaitMemtableRoom(CollectionId id, Deadline deadline) {
+        Deadline limit = deadline.atMost(Duration.ofNanos(deadline.remainingNanos() / 2));
+        try {
+            dataset().collections.awaitMemtableRoom(id, limit);
+        } catch (LynseException inQuarantine) {
+            // The submission reports it.
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */
     public CompletableFuture<ApplyResult> submit(
             Epoch epoch, int type, int version, ByteBuffer payload) {

@@ -523,6 +523,11 @@ public final class Collection implements AutoCloseable {
         state.flushCycle().awaitBacklog(deadline);
     }
 
+    /** Waits until the deadline while further entries would soon block the apply thread. */
+    public void awaitMemtableRoom(Deadline deadline) throws InterruptedException {
+        state.flushCycle().awaitRoom(deadline);
+    }
+
     /** Resumes an index build that a shutdown interrupted. Call once, after log replay. */
     public void resumeIndex() {
         state.run(files.writer()::maybeMerge);

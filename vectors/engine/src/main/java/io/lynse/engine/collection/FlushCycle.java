@@ -58,6 +58,10 @@ final class FlushCycle implements MemtableBudget.Holder {
     private final SegmentWriter segmentWriter;
     private final FlushScheduler scheduler;
     private boolean flushing;
+
+    /** The state after the last entry. Most writes read only this, and take no lock. */
+    private volatile boolean wasNearlyFull;
+
     private boolean runQueued;
     private boolean freezeRequested;
     private boolean flushAgain; // Flush again when the current flush ends.
@@ -83,6 +87,7 @@ final class FlushCycle implements MemtableBudget.Holder {
 
     /** Schedules a flush if one is due. Called under the lock after each applied entry. */
     void onEntryApplied() {
+        wasNearlyFull = isNearlyFull();
         RowTable rows = owner.rows();
         if (rows == null) return;
         scheduler.budget().report(this, rows.memtableBytes(), rows.memtableHeapBytes());
@@ -153,6 +158,30 @@ final class FlushCycle implements MemtableBudget.Holder {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Makes a request wait outside the log while the memtable is nearly full. In {@link
+     * #awaitCapacity}, its entry would also block the writes to other collections and to log
+     * streams. Call without the lock.
+     */
+    void awaitRoom(Deadline deadline) throws InterruptedException {
+        if (!wasNearlyFull || !lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS))
+            return;
+        try {
+            while (isNearlyFull() && !scheduler.isBackpressureSuspended() && !deadline.passed()) {
+                scheduler.observer().onWait();
+                FlushScheduler.awaitBriefly(changed);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isNearlyFull() {
+        return owner.isOpen()
+                && owner.rows() instanceof RowTable rows
+                && scheduler.thresholds().isNearlyFull(rows.active().size(), rows.active().bytes());
     }
 
     private boolean hasBacklog() {

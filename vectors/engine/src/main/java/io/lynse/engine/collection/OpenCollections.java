@@ -208,6 +208,13 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         }
     }
 
+    /** See {@link Collection#awaitMemtableRoom}. A missing or closed collection has room. */
+    public void awaitMemtableRoom(CollectionId id, Deadline deadline) throws InterruptedException {
+        if (slots.get(id) instanceof CollectionSlot slot
+                && slot.state() instanceof Open(Collection collection))
+            collection.awaitMemtableRoom(deadline);
+    }
+
     /** See {@link Collection#awaitGraphs}. */
     public void awaitGraphs(CollectionId id, Deadline deadline) {
         if (slot(id).state() instanceof Open(Collection collection))

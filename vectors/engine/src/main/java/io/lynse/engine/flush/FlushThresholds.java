@@ -39,6 +39,9 @@ public record FlushThresholds(int rows, long bytes, long scanned, Duration delay
     /** Updates wait early, so that they leave most of the memtable budget to other collections. */
     private static final int BACKLOG_DIVISOR = 4;
 
+    /** Leaves an eighth of a full memtable to the entries that are already in the log. */
+    private static final int RESERVE_DIVISOR = 7;
+
     public FlushThresholds {
         if (rows < 1 || bytes < 1 || scanned < 1) {
             throw new IllegalArgumentException("flush thresholds must be at least 1");
@@ -61,6 +64,12 @@ public record FlushThresholds(int rows, long bytes, long scanned, Duration delay
     /** Returns whether updates should wait for the running flush before they are appended. */
     public boolean isBacklog(int tableRows, long tableBytes) {
         return tableRows > rows / BACKLOG_DIVISOR || tableBytes > bytes / BACKLOG_DIVISOR;
+    }
+
+    /** Returns whether requests should wait, because their entries would soon block all others. */
+    public boolean isNearlyFull(int tableRows, long tableBytes) {
+        return isFull(
+                tableRows + tableRows / RESERVE_DIVISOR, tableBytes + tableBytes / RESERVE_DIVISOR);
     }
 
     public boolean isFull(int tableRows, long tableBytes) {

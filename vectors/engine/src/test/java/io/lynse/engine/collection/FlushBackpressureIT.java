@@ -86,6 +86,39 @@ class FlushBackpressureIT {
     }
 
     @Test
+    void aRequestWaitsForANearlyFullMemtableWhileEntriesAreStillApplied() throws Exception {
+        var thresholds = new FlushThresholds(8, 1 << 30, 1 << 20, Duration.ofHours(1));
+        Deadline later = Deadline.after(Duration.ofHours(1));
+        try (var flushScheduler = new FlushScheduler(thresholds, 1 << 30, 1, observer);
+                var indexScheduler = TestIndexing.scheduler();
+                var busy = open("busy", 1, flushScheduler, indexScheduler)) {
+            var request =
+                    new FutureTask<>(() -> {
+                        busy.awaitMemtableRoom(later);
+                        return resumeFlush.getCount();
+                    });
+            try {
+                for (int row = 1; row <= 8; row++) write(busy, row);
+                flushPaused.await();
+                for (int row = 9; row <= 21; row++) write(busy, row);
+                busy.awaitMemtableRoom(later);
+                write(busy, 22);
+
+                Thread.startVirtualThread(request);
+                assertThat(waiting.await(1, TimeUnit.MINUTES)).isTrue();
+                write(busy, 23);
+                busy.awaitMemtableRoom(Deadline.after(Duration.ofMillis(1)));
+            } finally {
+                resumeFlush.countDown();
+            }
+
+            assertThat(request.get(1, TimeUnit.MINUTES))
+                    .as("paused flushes after the wait")
+                    .isZero();
+        }
+    }
+
+    @Test
     void anUpdateWaitsForALaggingFlushWhileEntriesAreStillApplied() throws Exception {
         var thresholds = new FlushThresholds(1, 1 << 30, 1 << 20, Duration.ofHours(1));
         try (var flushScheduler = new FlushScheduler(thresholds, 1 << 30, 1, observer);
