@@ -10,6 +10,11 @@ interface AddedFeatures {
     /** Stores the first data, while every node runs the previous release. */
     default void create() throws IOException {}
 
+    /** Returns whether a stream of {@link #create} has open blocks, and gets no further events. */
+    default boolean hasIdleStreams() {
+        return false;
+    }
+
     /** Returns the writes and reads to repeat during the upgrade. */
     default List<ContinuousLoad.Operation> operations() {
         return List.of();

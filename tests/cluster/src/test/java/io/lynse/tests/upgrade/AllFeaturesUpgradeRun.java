@@ -246,6 +246,7 @@ class AllFeaturesUpgradeRun {
     }
 
     private void finalizeUpgrade(AddedFeatures added, ContinuousLoad load) throws IOException {
+        List<Path> idle = added.hasIdleStreams() ? RemoteBlocks.localSegments(cluster) : List.of();
         cluster.node(0).api().callWithRetry("/cluster/finalize-upgrade", Map.of());
         for (Node node : cluster.nodes())
             await().atMost(TIMEOUT).until(() -> formatLevel(node) == FormatLevel.CURRENT.number());
@@ -256,7 +257,7 @@ class AllFeaturesUpgradeRun {
                 .until(() ->
                         RemoteBlocks.hasPacks(store) && RemoteBlocks.hasCompressedManifest(store));
         load.awaitProgress();
-        RemoteBlocks.awaitMore(cluster, store);
+        RemoteBlocks.awaitMore(cluster, store, idle);
         System.out.printf("upgrade with all features: %d requests%n", load.requests());
     }
 

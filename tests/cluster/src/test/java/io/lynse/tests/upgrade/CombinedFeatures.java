@@ -13,6 +13,11 @@ record CombinedFeatures(List<AddedFeatures> parts) implements AddedFeatures {
     }
 
     @Override
+    public boolean hasIdleStreams() {
+        return parts.stream().anyMatch(AddedFeatures::hasIdleStreams);
+    }
+
+    @Override
     public List<Operation> operations() {
         return parts.stream().flatMap(part -> part.operations().stream()).toList();
     }

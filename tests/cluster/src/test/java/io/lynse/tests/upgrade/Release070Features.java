@@ -40,6 +40,11 @@ final class Release070Features implements AddedFeatures {
     }
 
     @Override
+    public boolean hasIdleStreams() {
+        return true;
+    }
+
+    @Override
     public void continueAfterRestart() throws IOException {
         for (NumberedRows rows : small) rows.add(1);
         verifyAll();

@@ -62,6 +62,7 @@ final class Release070Formats implements AddedFeatures {
     @Override
     public void useNewFormats() throws IOException {
         write();
+        assertThat(longSlicesFromMillis(cluster.node(0))).isPositive();
     }
 
     @Override
@@ -82,7 +83,8 @@ final class Release070Formats implements AddedFeatures {
 
         NumberedLogs sliced = NumberedLogs.aroundStartOfLongSlices(client);
         sliced.ingest(SLICED_ENTRIES);
-        check = () -> verify(sliced);
+        long fromMillis = longSlicesFromMillis(cluster.node(0));
+        check = () -> verify(sliced, fromMillis);
     }
 
     /** Returns a check of the current contents, which are empty before {@link #write}. */
@@ -106,7 +108,7 @@ final class Release070Formats implements AddedFeatures {
                 .isEqualTo(List.of(TEAMS, IntStream.range(0, TEAMS).sum()));
     }
 
-    private void verify(NumberedLogs sliced) throws IOException {
+    private void verify(NumberedLogs sliced, long fromMillis) throws IOException {
         assertThat(query("index=" + TRACES + " " + TRACE_ID).path("events"))
                 .map(event -> event.path("_raw").asString())
                 .containsExactly(TRACE_LINE);
@@ -117,14 +119,19 @@ final class Release070Formats implements AddedFeatures {
                 .containsExactly(2L << 20);
 
         for (Node node : cluster.nodes()) {
-            Path cache = node.dataDirectory().resolve("cluster_state.cache.json");
-            assertThat(Api.JSON.readTree(cache).path("long_slices_from_millis").asLong(0))
-                    .as("the start of the long slices in " + cache)
-                    .isPositive();
+            assertThat(longSlicesFromMillis(node))
+                    .as("the start of the long slices on " + node.name())
+                    .isEqualTo(fromMillis);
             // A node with another start would send these retries to other shard groups.
             sliced.push(0, SLICED_ENTRIES);
         }
         sliced.verifyAll();
+    }
+
+    /** Returns 0 for a cluster that has had long slices since it was formed. */
+    private static long longSlicesFromMillis(Node node) {
+        Path cache = node.dataDirectory().resolve("cluster_state.cache.json");
+        return Api.JSON.readTree(cache).path("long_slices_from_millis").asLong(0);
     }
 
     private JsonNode query(String query) throws IOException {

@@ -28,18 +28,29 @@ final class RemoteBlocks {
      * stream must receive enough events to seal its open blocks.
      */
     static void awaitMore(EqualCluster cluster, Path store) {
+        awaitMore(cluster, store, List.of());
+    }
+
+    /**
+     * @param idle local segments that may remain, because their stream receives no further events
+     */
+    static void awaitMore(EqualCluster cluster, Path store, List<Path> idle) {
         Predicate<String> isBlock = path -> path.contains("/blocks/");
         List<Path> stored = files(store, isBlock);
         List<Path> local =
-                files(
-                        cluster.directory().resolve("data"),
-                        path -> path.endsWith(".seg") && !path.contains("segment-cache"));
+                localSegments(cluster).stream().filter(path -> !idle.contains(path)).toList();
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
                     assertThat(files(store, isBlock)).anyMatch(block -> !stored.contains(block));
                     assertThat(local).noneMatch(Files::exists);
                 });
+    }
+
+    static List<Path> localSegments(EqualCluster cluster) {
+        return files(
+                cluster.directory().resolve("data"),
+                path -> path.endsWith(".seg") && !path.contains("segment-cache"));
     }
 
     /** Returns whether any restore point has a pack. */
