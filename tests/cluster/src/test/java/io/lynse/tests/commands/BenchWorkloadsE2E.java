@@ -77,8 +77,8 @@ class BenchWorkloadsE2E {
         // More lines than the 51 encoded pushes have, so repetitions were not taken for retries.
         assertThat(rows.at("/idle/lines").asLong()).isGreaterThan(100_000);
         assertThat(rows.at("/count of all lines: queries/requests").asInt()).isOne();
-        assertThat(rows.at("/together: panels/requests").asInt()).isEqualTo(4);
-        assertThat(rows.at("/together: searches/cpu_percent").asDouble()).isPositive();
+        assertThat(rows.at("/round 3, together: panels/requests").asInt()).isEqualTo(4);
+        assertThat(rows.at("/round 3, together: searches/cpu_percent").asDouble()).isPositive();
     }
 
     /** Returns an object with the results by name. */

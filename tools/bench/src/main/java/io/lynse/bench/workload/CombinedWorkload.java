@@ -29,6 +29,7 @@ final class CombinedWorkload {
     private static final int PUSH_CLIENTS = 16;
     private static final int LONG_QUERY_CLIENTS = 4;
     private static final int LONG_QUERIES = 1_000;
+    private static final int ROUNDS = 3;
     private static final int STORED_PUSHES = 25_000;
     private static final double FIXED_SEARCHES_PER_SECOND = 25;
     private static final double FIXED_PUSHES_PER_SECOND = 25;
@@ -68,15 +69,10 @@ final class CombinedWorkload {
     void measure(Loader loader) throws IOException, InterruptedException {
         measureBesideLoad(loader);
         long remaining = (long) run.scaled(STORED_PUSHES) - acknowledgedPushes;
-        var fill =
-                Plan.once(
-                        PUSH_CLIENTS, (int) Math.max(remaining, 1 + run.scaled(STORED_PUSHES) / 5));
-        double pushesMax = alone("full rate", pushes(fill));
+        alone("fill", pushes(Plan.once(PUSH_CLIENTS, (int) Math.max(1, remaining))));
         run.pause(10);
         alone("first seconds", searches(Plan.timed(SEARCH_CLIENTS, run.scaled(10))));
         alone("warm-up", searches(Plan.timed(SEARCH_CLIENTS, run.scaled(40))));
-        double searchesMax =
-                alone("full rate", searches(Plan.timed(SEARCH_CLIENTS, run.scaled(10))));
 
         together(
                 "fixed rates, first seconds",
@@ -86,9 +82,8 @@ final class CombinedWorkload {
         together("fixed rates", FIXED_SEARCHES_PER_SECOND, FIXED_PUSHES_PER_SECOND, 45);
         run.withSizes(run.report().row("fixed rates: sizes")).print();
 
-        double quarter = searchesMax / 4;
-        alone("quarter rate", pacedSearches(quarter, 30));
-        together("together", quarter, pushesMax / 2, 60);
+        double quarter = 0;
+        for (int round = 1; round <= ROUNDS; round++) quarter = measureRound("round " + round);
         phase(
                 "backlog",
                 List.of(
@@ -102,6 +97,21 @@ final class CombinedWorkload {
                         longQueries(20)));
         verifyLines();
         run.idle(30, 10).put("lines", acknowledgedPushes * PodLogs.PUSH_LINES).print();
+    }
+
+    /**
+     * Measures the full rates directly before the loads that derive from them, because the speed of
+     * a virtual machine changes within minutes. Returns a quarter of the searches' full rate.
+     */
+    private double measureRound(String round) throws IOException, InterruptedException {
+        String full = round + ", full rate";
+        double half = alone(full, pushes(Plan.timed(PUSH_CLIENTS, run.scaled(12)))) / 2;
+        run.pause(4);
+        double quarter = alone(full, searches(Plan.timed(SEARCH_CLIENTS, run.scaled(8)))) / 4;
+        together(round + ", together", quarter, half, 30);
+        run.pause(4);
+        alone(round + ", quarter rate", pacedSearches(quarter, 15));
+        return quarter;
     }
 
     private void measureBesideLoad(Loader loader) throws IOException, InterruptedException {
@@ -126,7 +136,7 @@ final class CombinedWorkload {
 
     /** Returns the requests per second. */
     private double alone(String name, Load load) throws IOException, InterruptedException {
-        return phase("alone, " + name, List.of(load)).getFirst();
+        return phase(name, List.of(load)).getFirst();
     }
 
     private void together(String name, double searchRate, double pushRate, double seconds)
