@@ -58,8 +58,11 @@ public final class ComputePool implements AutoCloseable {
     /** RE2/J recurses once per instruction of a pattern. Unused stack takes no memory. */
     public static final long STACK_BYTES = 8 << 20;
 
-    /** A short task that takes longer is probably reading from disk or running uncompiled code. */
-    static final Duration SHORT_TIME_MAX = Duration.ofMillis(10);
+    /**
+     * A short task that takes longer is probably reading from disk or running uncompiled code. On a
+     * busy machine, a garbage collection or the wait for a core can take half of this time.
+     */
+    static final Duration SHORT_TIME_MAX = Duration.ofMillis(25);
 
     /**
      * A virtual thread has no CPU clock, so a short task is charged its elapsed time, up to this
@@ -252,7 +255,7 @@ public final class ComputePool implements AutoCloseable {
     public <T> T invokeShort(RequestMemory memory, Deadline deadline, Callable<T> task) {
         scheduler.recordShortRead();
         if (slowScore.get() > SLOW_SCORE_LIMIT
-                || deadline.control().cpuNanos() > SHORT_TIME_MAX.toNanos()
+                || deadline.control().cpuNanos() > CoreScheduler.PRIORITY_UNIT_NANOS
                 // A restart would put the steps of the task into the profile twice.
                 || deadline.control().profile() != null
                 || queue.isClosed()
