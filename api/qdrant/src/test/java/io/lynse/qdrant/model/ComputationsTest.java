@@ -69,7 +69,7 @@ class ComputationsTest {
                 item -> {
                     visited.add(item);
                     threads.add(Thread.currentThread());
-                    Deadline busy = Deadline.after(Duration.ofMillis(11));
+                    Deadline busy = Deadline.after(Duration.ofMillis(26));
                     while (!busy.passed()) Thread.onSpinWait();
                 });
 
