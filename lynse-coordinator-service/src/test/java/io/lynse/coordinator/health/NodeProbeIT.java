@@ -186,8 +186,10 @@ class NodeProbeIT {
     void reportsPlaintextNodeAtHttpsAddress() throws IOException {
         try (var plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> respondInPlaintext(plain));
+            // The HTTP attempt gets a third of this time, and must also load the TLS classes.
+            Duration timeout = Duration.ofMinutes(2);
             ProbeResult result =
-                    probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, TIMEOUT);
+                    probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, timeout);
             assertThat(result)
                     .isInstanceOfSatisfying(
                             ProbeResult.Rejected.class,
