@@ -7,6 +7,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
 
@@ -48,6 +49,9 @@ public interface LogBackend {
 
     /** Returns whether log entries and query results may carry a label set once for many events. */
     boolean allowsLabelSets();
+
+    /** Returns whether an upgrade has been finalized at this level or a later one. */
+    boolean isFinalized(FormatLevel level);
 
     /** Returns the writer of deletions. */
     DeletionTarget deletionTarget();

@@ -3,6 +3,7 @@ package io.lynse.ingest;
 import io.lynse.backend.LogBackend;
 import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.DeletionTarget;
 
 /** A backend for tests, which routes as a standalone node does and cannot delete events. */
@@ -14,6 +15,11 @@ interface FakeLogBackend extends LogBackend {
 
     @Override
     default boolean hasRoomToSpread() {
+        return true;
+    }
+
+    @Override
+    default boolean isFinalized(FormatLevel level) {
         return true;
     }
 

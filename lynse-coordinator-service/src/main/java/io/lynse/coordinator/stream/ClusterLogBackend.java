@@ -333,6 +333,11 @@ public final class ClusterLogBackend
     }
 
     @Override
+    public boolean isFinalized(FormatLevel level) {
+        return authority.image().formatLevel() >= level.number();
+    }
+
+    @Override
     public boolean maySpread() {
         return allNodesRotate()
                 && hasRoomToSpread()

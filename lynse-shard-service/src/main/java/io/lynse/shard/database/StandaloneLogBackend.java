@@ -197,7 +197,12 @@ public final class StandaloneLogBackend
 
     @Override
     public boolean allowsLabelSets() {
-        return membership.finalizedLevel() >= FormatLevel.LABEL_SETS.number();
+        return isFinalized(FormatLevel.LABEL_SETS);
+    }
+
+    @Override
+    public boolean isFinalized(FormatLevel level) {
+        return membership.finalizedLevel() >= level.number();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.lynse.maintenance.retention.ActiveLogSettings;
 import io.lynse.memory.MemoryPlan;
 import io.lynse.memory.MemoryUse;
 import io.lynse.model.text.Embedder;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.lookup.LookupTables;
@@ -45,10 +46,12 @@ public class LogRoutes {
             ObjectProvider<Embedder> embedder) {
         SingletonSupplier<LogBackend> backend = SingletonSupplier.of(backends::getObject);
         return new DistributedQueries(
-                () -> backend.obtain().shards(),
-                MemoryPlan.ofThisProcess().bytesMax(MemoryUse.COORDINATOR_QUERIES),
-                lookups.getIfAvailable(),
-                embedder.getIfAvailable(() -> Embedder.OFF));
+                        () -> backend.obtain().shards(),
+                        MemoryPlan.ofThisProcess().bytesMax(MemoryUse.COORDINATOR_QUERIES),
+                        lookups.getIfAvailable(),
+                        embedder.getIfAvailable(() -> Embedder.OFF))
+                // This is the first level that release 0.7.0 lacks.
+                .derivingLevelIf(() -> backend.obtain().isFinalized(FormatLevel.READ_LEASES));
     }
 
     /** Reads only the current caller's data. Background work asks for the unscoped bean by name. */

@@ -14,6 +14,7 @@ import io.lynse.model.logs.GroupCounts;
 import io.lynse.model.logs.LabelRouting;
 import io.lynse.model.request.Deadline;
 import io.lynse.model.request.IdempotencyKey;
+import io.lynse.model.version.FormatLevel;
 import io.lynse.query.api.DeletionTarget;
 import io.lynse.query.api.QueryShard;
 
@@ -82,6 +83,11 @@ public final class ScopedLogBackend implements LogBackend {
     @Override
     public boolean allowsLabelSets() {
         return all.allowsLabelSets();
+    }
+
+    @Override
+    public boolean isFinalized(FormatLevel level) {
+        return all.isFinalized(level);
     }
 
     @Override

@@ -41,6 +41,8 @@ public final class QueryBudget implements AutoCloseable {
 
     private volatile boolean cancelled;
 
+    private volatile boolean derivesLevel = true;
+
     // The state of Regexes.
     final Map<String, Pattern> patterns = new ConcurrentHashMap<>();
     final AtomicLong patternBytes = new AtomicLong();
@@ -166,6 +168,15 @@ public final class QueryBudget implements AutoCloseable {
     /** Returns the number of threads that run subsearches of this query, for its limit. */
     public AtomicInteger subsearchThreads() {
         return subsearchThreads;
+    }
+
+    /** Makes {@code detected_level} a plain stored field, on all threads of this query. */
+    public void disableDerivedLevel() {
+        derivesLevel = false;
+    }
+
+    public boolean derivesLevel() {
+        return parent == null ? derivesLevel : parent.derivesLevel();
     }
 
     /** Ends the query, also if its deadline has no control. */

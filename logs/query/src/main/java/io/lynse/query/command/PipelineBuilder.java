@@ -86,7 +86,7 @@ final class PipelineBuilder implements Subqueries {
         if (!builder.formats.isEmpty())
             builder.add("fieldformat", new FieldFormat(List.copyOf(builder.formats)));
         builder.shared.pipelines.put(Subquery.MAIN, builder.pipeline());
-        if (isNative && LEVEL.matcher(code).find()) {
+        if (isNative && environment.derivesLevel() && LEVEL.matcher(code).find()) {
             notes.requireFifthVersion();
             builder.shared.pipelines.replaceAll((_, each) -> each.withLevel());
         }

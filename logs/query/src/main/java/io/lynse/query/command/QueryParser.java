@@ -4,7 +4,9 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.budget.QueryThreads;
 import io.lynse.query.budget.QueryWork;
 import io.lynse.query.budget.Regexes;
+import io.lynse.query.logql.LevelField;
 import io.lynse.query.syntax.QueryEnvironment;
+import io.lynse.query.syntax.QueryNotes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +30,24 @@ public final class QueryParser {
         boolean matches(String otherText, QueryEnvironment other) {
             return text.equals(otherText)
                     && Objects.equals(environment.zone(), other.zone())
+                    && environment.derivesLevel() == other.derivesLevel()
                     && (!query.usesNow() || environment.now().equals(other.now()));
         }
     }
 
     private QueryParser() {}
+
+    /**
+     * Returns the environment in which {@code detected_level} is only a stored field. That is the
+     * given one if the query does not derive the field, so such a query loses no cached result.
+     */
+    public static QueryEnvironment withStoredLevel(String text, QueryEnvironment environment) {
+        if (!text.contains(LevelField.NAME)
+                || parse(text, environment.withoutResults()).version() < QueryNotes.LEVEL_VERSION)
+            return environment;
+        return new QueryEnvironment(
+                environment.zone(), environment.now(), environment.results(), false);
+    }
 
     /** Parses a query in the default environment. */
     public static ParsedQuery parse(String text) {

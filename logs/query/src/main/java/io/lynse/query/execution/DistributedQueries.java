@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,7 @@ public final class DistributedQueries implements LogQueries {
     private final Embedder embedder;
     private final Supplier<From> readFrom;
     private final Supplier<Consumer<String>> streamListener;
+    private final BooleanSupplier derivesLevel;
 
     /**
      * Creates a coordinator for a small internal request. It has no lookup tables and no embedding
@@ -66,7 +68,8 @@ public final class DistributedQueries implements LogQueries {
                 Optional::empty,
                 Embedder.OFF,
                 () -> From.PRIMARY,
-                () -> _ -> {});
+                () -> _ -> {},
+                () -> true);
     }
 
     /**
@@ -90,7 +93,8 @@ public final class DistributedQueries implements LogQueries {
                 () -> Optional.ofNullable(lookups),
                 embedder,
                 () -> From.PRIMARY,
-                () -> _ -> {});
+                () -> _ -> {},
+                () -> true);
     }
 
     private DistributedQueries(
@@ -100,7 +104,9 @@ public final class DistributedQueries implements LogQueries {
             Supplier<Optional<LookupTables>> lookups,
             Embedder embedder,
             Supplier<From> readFrom,
-            Supplier<Consumer<String>> streamListener) {
+            Supplier<Consumer<String>> streamListener,
+            BooleanSupplier derivesLevel) {
+        this.derivesLevel = derivesLevel;
         this.streamListener = streamListener;
         this.readFrom = readFrom;
         this.shards = shards;
@@ -125,7 +131,8 @@ public final class DistributedQueries implements LogQueries {
                 () -> lookups.get().map(tables),
                 embedder,
                 readFrom,
-                streamListener);
+                streamListener,
+                derivesLevel);
     }
 
     /**
@@ -136,7 +143,14 @@ public final class DistributedQueries implements LogQueries {
      */
     public DistributedQueries readingFrom(Supplier<From> from) {
         return new DistributedQueries(
-                shards, visibleStreams, memory, lookups, embedder, from, streamListener);
+                shards,
+                visibleStreams,
+                memory,
+                lookups,
+                embedder,
+                from,
+                streamListener,
+                derivesLevel);
     }
 
     /**
@@ -148,7 +162,30 @@ public final class DistributedQueries implements LogQueries {
      */
     public DistributedQueries reportingStreamsTo(Supplier<Consumer<String>> listener) {
         return new DistributedQueries(
-                shards, visibleStreams, memory, lookups, embedder, readFrom, listener);
+                shards,
+                visibleStreams,
+                memory,
+                lookups,
+                embedder,
+                readFrom,
+                listener,
+                derivesLevel);
+    }
+
+    /**
+     * Returns a view that derives {@code detected_level} only while a condition holds. Otherwise
+     * that name means the stored field, as in release 0.7.0, whose shards then accept the query.
+     */
+    public DistributedQueries derivingLevelIf(BooleanSupplier condition) {
+        return new DistributedQueries(
+                shards,
+                visibleStreams,
+                memory,
+                lookups,
+                embedder,
+                readFrom,
+                streamListener,
+                condition);
     }
 
     /**
@@ -337,7 +374,16 @@ public final class DistributedQueries implements LogQueries {
     /** Must be called on the thread of the request, which determines the visible lookup tables. */
     private QueryRun newRun(
             LogQuery query, Supplier<List<QueryShard>> current, QueryBudget budget) {
-        return new QueryRun(query, current, budget, lookups.get().orElse(null), embedder);
+        QueryEnvironment environment = environment(query.text(), query.zone(), query.now());
+        return new QueryRun(
+                query, environment, current, budget, lookups.get().orElse(null), embedder);
+    }
+
+    private QueryEnvironment environment(String text, @Nullable ZoneId zone, Instant now) {
+        var environment = new QueryEnvironment(zone, now);
+        return derivesLevel.getAsBoolean()
+                ? environment
+                : QueryParser.withStoredLevel(text, environment);
     }
 
     @Override
@@ -348,7 +394,7 @@ public final class DistributedQueries implements LogQueries {
                         text,
                         catchUpFromNanos,
                         Long.MAX_VALUE,
-                        new QueryEnvironment(zone, Instant.now()),
+                        environment(text, zone, Instant.now()),
                         Subquery.MAIN);
         var tail = new LiveTail(visibleShards(), scope, catchUpCount, memory);
         tail.sources().forEach(streamReporter());

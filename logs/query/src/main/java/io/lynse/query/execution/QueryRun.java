@@ -56,6 +56,7 @@ final class QueryRun {
     private static final int LARGE_RESULT_DIVISOR = 8;
 
     private final LogQuery query;
+    private final QueryEnvironment startEnvironment;
     private final Supplier<List<QueryShard>> shards;
     private final QueryBudget budget;
     private final LookupSession lookups;
@@ -71,11 +72,13 @@ final class QueryRun {
 
     QueryRun(
             LogQuery query,
+            QueryEnvironment startEnvironment,
             Supplier<List<QueryShard>> shards,
             QueryBudget budget,
             @Nullable LookupTables tables,
             Embedder embedder) {
         this.query = query;
+        this.startEnvironment = startEnvironment;
         this.shards = shards;
         this.budget = budget;
         this.embedder = embedder;
@@ -84,7 +87,7 @@ final class QueryRun {
 
     /** Runs the inputs of a pipeline that have not run, and plans it with their results. */
     Prepared prepare(int position) {
-        var environment = new QueryEnvironment(query.zone(), query.now());
+        QueryEnvironment environment = startEnvironment;
         ParsedQuery parsed = QueryParser.parse(query.text(), environment);
         List<Subquery> inputs = parsed.pipeline(position).inputs();
         boolean deletes = Delete.isIn(parsed);

@@ -94,6 +94,13 @@ final class ResultHints {
             Deadline deadline) {
         boolean isBlank = total == 0 || (hasSeenRows && !blankColumns.isEmpty());
         explainTimeRange();
+        if (!scope.environment().derivesLevel()) {
+            add(
+                    QueryHint.Code.UNKNOWN_FIELD,
+                    "Only events that store the field 'detected_level' have it, because the upgrade"
+                            + " of the cluster is not finalized.",
+                    "To derive it for all events, run: lynse cluster finalize-upgrade");
+        }
         for (QueryNotes.Doubt doubt : QueryParser.parse(scope.text()).doubts()) {
             if (isBlank || doubt.evenWithRows()) hints.add(doubt.hint());
         }

@@ -50,6 +50,7 @@ sealed interface ReusableQuery {
     /** Returns null if the partial results of the aggregation are not cached. */
     static @Nullable ReusableQuery of(
             ShardRequest.Scope scope, Aggregation aggregation, ChunkAggregator aggregator) {
+        if (!scope.environment().derivesLevel()) return null;
         Aggregation.CountedFields fields = aggregator.countedFields();
         if (fields != null) return new FieldValues(fields);
         // The environment has a start time or the rows of subqueries only if the query uses them.

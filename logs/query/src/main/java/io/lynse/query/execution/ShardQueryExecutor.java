@@ -98,6 +98,14 @@ public final class ShardQueryExecutor implements AutoCloseable {
      * @throws LynseException if this replica cannot answer, but another member of its group might
      */
     public byte[] execute(byte[] request, EventSource source, Deadline deadline) {
+        try {
+            return decodeAndAnswer(request, source, deadline);
+        } catch (QueryException failure) {
+            return ShardResponse.failure(failure);
+        }
+    }
+
+    private byte[] decodeAndAnswer(byte[] request, EventSource source, Deadline deadline) {
         ScopedRequest scoped = ScopedRequest.decode(request);
         PartialRequest partial = PartialRequest.decode(scoped.request());
         ShardRequest decoded = partial.request();
@@ -128,8 +136,6 @@ public final class ShardQueryExecutor implements AutoCloseable {
                 if (!ShardResponse.isPartial(response)) cache.put(source, key, response);
             }
             return response;
-        } catch (QueryException failure) {
-            return ShardResponse.failure(failure);
         }
     }
 
@@ -251,6 +257,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
     }
 
     private byte[] dispatch(PartialRequest partial, EventView view, QueryBudget budget) {
+        if (!partial.request().environment().derivesLevel()) budget.disableDerivedLevel();
         return switch (partial.request()) {
             case ShardRequest.Aggregate aggregate ->
                     aggregate(aggregate.scope(), null, ShardRequest.Groups.LATEST, view, budget);

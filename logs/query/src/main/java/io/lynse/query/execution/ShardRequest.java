@@ -14,6 +14,7 @@ import io.lynse.query.plan.QueryPlan;
 import io.lynse.query.plan.QueryPlanner;
 import io.lynse.query.plan.RowPosition;
 import io.lynse.query.syntax.QueryEnvironment;
+import io.lynse.query.syntax.QueryNotes;
 import io.lynse.query.syntax.Subquery;
 
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,9 @@ sealed interface ShardRequest {
                 QueryPlan plan) {
             // Equal requests share a cached result, so the time is sent only if it matters.
             Instant now = parsed.usesNow() ? query.now() : Instant.EPOCH;
-            var sent = new QueryEnvironment(query.zone(), now, environment.results());
+            var sent =
+                    new QueryEnvironment(
+                            query.zone(), now, environment.results(), environment.derivesLevel());
             long from =
                     Math.max(query.fromNanos(), plan.startNanos(query.now(), query.zoneOrUtc()));
             long to = Math.min(query.toNanos(), plan.endNanos(query.now(), query.zoneOrUtc()));
@@ -92,14 +95,13 @@ sealed interface ShardRequest {
         }
 
         private static Scope read(ValueInput in, long version) {
-            var scope = new Scope(in.readString(), in.readLong(), in.readLong());
-            if (version < 3) return scope;
+            String text = in.readString();
             return new Scope(
-                    scope.text,
-                    scope.minTimeNanos,
-                    scope.maxTimeNanos,
-                    readEnvironment(in),
-                    in.readInt());
+                    text,
+                    in.readLong(),
+                    in.readLong(),
+                    readEnvironment(text, in, version),
+                    version < 3 ? Subquery.MAIN : in.readInt());
         }
 
         private ValueOutput write(ValueOutput out, int version) {
@@ -123,6 +125,12 @@ sealed interface ShardRequest {
         return out;
     }
 
+    /** The version itself says whether the level is derived. */
+    private static QueryEnvironment readEnvironment(String text, ValueInput in, long version) {
+        QueryEnvironment sent = version < 3 ? QueryEnvironment.DEFAULT : readEnvironment(in);
+        return version < QueryNotes.LEVEL_VERSION ? QueryParser.withStoredLevel(text, sent) : sent;
+    }
+
     private static QueryEnvironment readEnvironment(ValueInput in) {
         String zone = in.readString();
         Instant now = Instant.ofEpochSecond(in.readLong(), in.readLong());
@@ -132,7 +140,7 @@ sealed interface ShardRequest {
             results.put(in.readInt(), rows);
             for (int count = in.readCount(); count > 0; count--) rows.add(in.readRow());
         }
-        return new QueryEnvironment(zone.isEmpty() ? null : ZoneId.of(zone), now, results);
+        return new QueryEnvironment(zone.isEmpty() ? null : ZoneId.of(zone), now, results, true);
     }
 
     /** The size of a page. A page has its first row even if the row exceeds {@code bytesMax}. */
@@ -184,7 +192,17 @@ sealed interface ShardRequest {
             PageSize size,
             int waitMillis,
             QueryEnvironment environment)
-            implements ShardRequest {}
+            implements ShardRequest {
+        private static Live read(ValueInput in, long version) {
+            String text = in.readString();
+            return new Live(
+                    text,
+                    in.readLong(),
+                    new PageSize(in.readInt(), in.readInt()),
+                    in.readInt(),
+                    readEnvironment(text, in, version));
+        }
+    }
 
     record Streams() implements ShardRequest {}
 
@@ -238,13 +256,26 @@ sealed interface ShardRequest {
         };
     }
 
+    /** Returns the environment of the query, or the default one if the request has no query. */
+    default QueryEnvironment environment() {
+        return switch (this) {
+            case Aggregate aggregate -> aggregate.scope.environment;
+            case Groups groups -> groups.scope.environment;
+            case Page page -> page.scope.environment;
+            case FindFields find -> find.scope.environment;
+            case FindDeletion find -> find.scope.environment;
+            case Live live -> live.environment;
+            case Expiring _, Blocks _, Streams _, Fields _, FrequentFields _ ->
+                    QueryEnvironment.DEFAULT;
+        };
+    }
+
     private static int version(Scope scope) {
         QueryEnvironment environment = scope.environment;
         if (environment.results().isEmpty())
             return QueryParser.parse(scope.text, environment).version();
         // The rows of subqueries are sent from version 3, and add no newer syntax.
-        var withoutResults = new QueryEnvironment(environment.zone(), environment.now());
-        return Math.max(3, QueryParser.parse(scope.text, withoutResults).version());
+        return Math.max(3, QueryParser.parse(scope.text, environment.withoutResults()).version());
     }
 
     private int version() {
@@ -322,7 +353,8 @@ sealed interface ShardRequest {
 
     /**
      * Decodes a request, and leaves the input at its end. Throws Unavailable for a newer protocol
-     * version, and InvalidArgument for malformed bytes.
+     * version, InvalidArgument for malformed bytes, and QueryException if it must parse an invalid
+     * text.
      */
     static ShardRequest read(ValueInput in) {
         try {
@@ -339,13 +371,7 @@ sealed interface ShardRequest {
                                 in.readLong(),
                                 in.readBoolean() ? RowPosition.read(in) : null,
                                 in.readLong());
-                case 3 ->
-                        new Live(
-                                in.readString(),
-                                in.readLong(),
-                                new PageSize(in.readInt(), in.readInt()),
-                                in.readInt(),
-                                version < 3 ? QueryEnvironment.DEFAULT : readEnvironment(in));
+                case 3 -> Live.read(in, version);
                 case 4 -> new Streams();
                 case 24 -> new Blocks();
                 case 5 -> new Fields();

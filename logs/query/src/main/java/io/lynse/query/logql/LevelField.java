@@ -1,5 +1,7 @@
 package io.lynse.query.logql;
 
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.budget.QueryWork;
 import io.lynse.query.expression.FieldLookup;
 import io.lynse.query.logql.label.DetectedLevel;
 import io.lynse.query.logql.label.LabelScan;
@@ -14,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * The field {@code detected_level} of native queries. It is the stored field of that name, or else
- * the LogQL label.
+ * the LogQL label. Until an upgrade from release 0.7.0 is finalized, it is only the stored field.
  */
 public final class LevelField {
     public static final String NAME = DetectedLevel.LABEL;
@@ -27,7 +29,7 @@ public final class LevelField {
     public static @Nullable Object valueOf(ChunkRow row) {
         FieldColumn stored = row.reader().column(NAME);
         Object value = stored == null ? null : stored.value(stored.code(row.position()));
-        return value != null ? value : emptyToNull(LABEL.valueOf(row));
+        return value != null || !isDerived() ? value : emptyToNull(LABEL.valueOf(row));
     }
 
     /**
@@ -37,17 +39,25 @@ public final class LevelField {
      */
     public static void retain(
             String stream, ChunkReader reader, BitSet rows, Predicate<FieldLookup> test) {
-        LABEL.retain(stream, reader, rows, null, level -> test.test(_ -> emptyToNull(level)));
+        if (isDerived())
+            LABEL.retain(stream, reader, rows, null, level -> test.test(_ -> emptyToNull(level)));
+        else if (!test.test(_ -> null)) rows.clear();
     }
 
     /**
      * Sets a code for each of the given rows. Rows with the same code have the same level, unless
      * they store different values of the field.
      *
+     * @param codes filled with 0
      * @return the number of codes, which start at 0
      */
     public static int encode(String stream, ChunkReader reader, BitSet rows, int[] codes) {
-        return LABEL.encode(stream, reader, rows, codes);
+        return isDerived() ? LABEL.encode(stream, reader, rows, codes) : 1;
+    }
+
+    private static boolean isDerived() {
+        QueryBudget query = QueryWork.currentBudget();
+        return query == null || query.derivesLevel();
     }
 
     private static @Nullable String emptyToNull(String level) {

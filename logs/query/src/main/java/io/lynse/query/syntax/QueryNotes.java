@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
 
 /** Collects what the parsers of one pipeline find besides its stages. Not thread-safe. */
 public final class QueryNotes {
+    /** The version of a query that derives {@code detected_level}. */
+    public static final int LEVEL_VERSION = 5;
+
     private static final int DOUBTS_MAX = 5;
     private static final int BRACKETS_MAX = 3;
     private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d");
@@ -101,9 +104,9 @@ public final class QueryNotes {
         shared.version = Math.max(shared.version, 4);
     }
 
-    /** Records syntax that release 0.7.0 reads differently. */
+    /** Records that the query derives {@code detected_level}, which release 0.7.0 cannot. */
     public void requireFifthVersion() {
-        shared.version = 5;
+        shared.version = LEVEL_VERSION;
     }
 
     /**
@@ -122,7 +125,8 @@ public final class QueryNotes {
 
     /** Returns the zone and the start of the query, for text that is parsed separately. */
     public QueryEnvironment environment() {
-        return new QueryEnvironment(environment.zone(), now());
+        return new QueryEnvironment(
+                environment.zone(), now(), Map.of(), environment.derivesLevel());
     }
 
     /** Returns whether the request names a time zone. */

@@ -3,9 +3,16 @@ package io.lynse.query.execution;
 import static io.lynse.query.execution.InMemoryShard.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.lynse.events.model.FieldType;
+import io.lynse.model.request.Deadline;
+import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryHint;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.api.TailSession;
+import io.lynse.query.codec.ValueInput;
 import io.lynse.query.command.QueryParser;
 
 import org.junit.jupiter.api.AfterEach;
@@ -14,6 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +110,87 @@ class LevelFieldTest {
     void aDeletionCountsWhatTheSearchFinds() {
         var query = LogQuery.of("detected_level=error | delete");
         assertThat(shards.queries.delete(query, null, TwoShards.minute()).events()).isEqualTo(5);
+    }
+
+    /** Release 0.7.0 sends these queries with an older version, and derives no level. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "detected_level=*; 8 9",
+                "detected_level=err; 9",
+                "NOT detected_level=error n<3; 1 2",
+                "| where isnull(detected_level) and n>5; 6 7",
+                "| sort -n | head 5 | search detected_level=*; 8 9",
+                "| foreach n [eval x=detected_level] | search x=*; 8 9",
+                "[search n=8 | fields detected_level]; 8"
+            })
+    void readsOnlyTheStoredFieldBeforeTheFinalization(String query, String expected) {
+        assertThat(runBeforeFinalization(query).column("n"))
+                .containsExactlyInAnyOrderElementsOf(
+                        Arrays.stream(expected.split(" ")).map(Long::valueOf).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"| stats count by detected_level", "| timechart span=1h count by detected_level"})
+    void theTwoMeaningsShareNoCachedResult(String query) {
+        for (int round = 0; round < 3; round++) {
+            assertThat(runBeforeFinalization(query).column("count"))
+                    .containsExactlyInAnyOrder(7L, 1L, 1L);
+            assertThat(shards.run(query).column("count"))
+                    .containsExactlyInAnyOrder(5L, 1L, 1L, 1L, 1L);
+        }
+    }
+
+    @Test
+    void deletionsAndTailsAlsoReadOnlyTheStoredFieldBeforeTheFinalization() {
+        var deletion = LogQuery.of("detected_level=* | delete");
+        assertThat(beforeFinalization().delete(deletion, null, TwoShards.minute()).events())
+                .isEqualTo(2);
+
+        var numbers = new ArrayList<Object>();
+        try (TailSession tail = beforeFinalization().tail("detected_level=*", 100, 0)) {
+            tail.catchUp(row -> numbers.add(row.get("n")), TwoShards.minute());
+            shards.a.append(event(10, "n", 10), event(11, "n", 11, "detected_level", "own"));
+            while (!numbers.contains(11L))
+                tail.poll(row -> numbers.add(row.get("n")), Duration.ofMillis(10));
+        }
+        assertThat(numbers).containsExactly(8L, 9L, 11L);
+    }
+
+    @Test
+    void aHintSaysThatTheLevelIsNotDerivedYet() {
+        assertThat(runBeforeFinalization("detected_level=*").outcome().hints())
+                .singleElement()
+                .extracting(QueryHint::suggestion, STRING)
+                .contains("finalize-upgrade");
+        assertThat(runBeforeFinalization("n=1").outcome().hints()).isEmpty();
+    }
+
+    private TwoShards.Answer runBeforeFinalization(String text) {
+        var query = new LogQuery(text, Long.MIN_VALUE, Long.MAX_VALUE, false, Instant.now(), true);
+        var rows = new ArrayList<Map<String, Object>>();
+        return new TwoShards.Answer(
+                rows, beforeFinalization().run(query, 0, 100, rows::add, TwoShards.minute()));
+    }
+
+    private LogQueries beforeFinalization() {
+        List<QueryShard> older = List.of(new Version4(shards.a), new Version4(shards.b));
+        return new DistributedQueries(() -> older, 64 << 20).derivingLevelIf(() -> false);
+    }
+
+    /** Accepts only the requests that a shard of release 0.7.0 accepts. */
+    private record Version4(QueryShard shard) implements QueryShard {
+        @Override
+        public String name() {
+            return shard.name();
+        }
+
+        @Override
+        public byte[] execute(byte[] request, Deadline deadline) {
+            assertThat(new ValueInput(request).readLong()).isLessThanOrEqualTo(4);
+            return shard.execute(request, deadline);
+        }
     }
 
     @Test

@@ -2,13 +2,19 @@ package io.lynse.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.upgrade.ContinuousLoad.Operation;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -20,12 +26,21 @@ final class Release070Features implements AddedFeatures {
     private static final int DEFAULT_GROUPS = 12;
     private static final int SMALL_COLLECTIONS = 8;
 
+    private static final String LEVELS =
+            """
+            {"n":1,"detected_level":"error"}
+            {"n":2,"level":"ERROR"}
+            {"n":3,"detected_level":"audit"}
+            """;
+
     private final EqualCluster cluster;
+    private final RoundRobin client;
     private final Release070Formats formats;
     private final List<NumberedRows> small;
 
     Release070Features(EqualCluster cluster, RoundRobin client, Release070Formats formats) {
         this.cluster = cluster;
+        this.client = client;
         this.formats = formats;
         small =
                 IntStream.range(0, SMALL_COLLECTIONS)
@@ -37,6 +52,35 @@ final class Release070Features implements AddedFeatures {
     public void create() throws IOException {
         for (NumberedRows rows : small) rows.create(cluster.node(0).api(), 10);
         formats.write();
+        client.send("/api/v1/ingest/raw", Map.of("X-Index", "levels"), LEVELS.getBytes(UTF_8));
+    }
+
+    @Override
+    public List<Operation> operations() {
+        return List.of(this::queryStoredLevel);
+    }
+
+    @Override
+    public void continueAfterUpgrade() throws IOException {
+        assertThat(numbersWithLevel("error")).containsExactly(1);
+    }
+
+    @Override
+    public void continueAfterFinalization() throws IOException {
+        for (int i = 0; i < cluster.nodes().size(); i++)
+            assertThat(numbersWithLevel("error")).containsExactly(1, 2);
+    }
+
+    /** The result is the same whether the level is derived or not. */
+    private void queryStoredLevel() throws IOException {
+        assertThat(numbersWithLevel("audit")).containsExactly(3);
+    }
+
+    private List<Integer> numbersWithLevel(String level) throws IOException {
+        String query = "from levels detected_level=%s | stats count by n | sort n".formatted(level);
+        byte[] body = Api.JSON.writeValueAsBytes(Map.of("q", query));
+        JsonNode rows = client.send("/api/v1/query", Map.of(), body).json().at("/data/rows");
+        return rows.valueStream().map(row -> row.path(0).asInt()).toList();
     }
 
     @Override
