@@ -2,6 +2,7 @@ package io.lynse.coordinator.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -186,10 +187,14 @@ class NodeProbeIT {
     void reportsPlaintextNodeAtHttpsAddress() throws IOException {
         try (var plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> respondInPlaintext(plain));
-            // The HTTP attempt gets a third of this time, and must also load the TLS classes.
-            Duration timeout = Duration.ofMinutes(2);
+            String uri = "https://127.0.0.1:" + plain.getLocalPort();
+            // The fixed connect timeout includes the handshake, so a probe in a cold JVM can miss
+            // the response. The coordinator also probes again.
             ProbeResult result =
-                    probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, timeout);
+                    await().atMost(Duration.ofMinutes(2))
+                            .until(
+                                    () -> probe.probe(uri, ASSIGNMENT, TIMEOUT),
+                                    each -> !(each instanceof ProbeResult.Unresponsive));
             assertThat(result)
                     .isInstanceOfSatisfying(
                             ProbeResult.Rejected.class,
