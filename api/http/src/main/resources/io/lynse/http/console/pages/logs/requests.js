@@ -1,5 +1,5 @@
 // The Logs page's calls to the log API.
-import { get, post, send } from '../../lib/api.js';
+import { ApiError, get, post, send } from '../../lib/api.js';
 import { parseJson } from '../../lib/json.js';
 import { histogramBuckets } from './chart-data.js';
 import { ALL_STREAMS, codeUpTo, eventPrefix, hasOwnOrder, quote, quoteName, withoutWrite } from './pipeline.js';
@@ -95,9 +95,11 @@ export async function fetchCounts(search) {
   if (!interval) return null;
   const span = bucketSpan(interval);
   const count = `timechart span=${span.text} count`;
-  const byLevel = await run(search, `${events} | ${count} by detected_level`, HISTOGRAM_ROWS_MAX);
-  // The bars are not split if a stored field has too many values to be a log level.
-  const { rows, meta } = byLevel.hasMore ? await run(search, `${events} | ${count}`, HISTOGRAM_ROWS_MAX) : byLevel;
+  const byLevel = await run(search, `${events} | ${count} by detected_level`, HISTOGRAM_ROWS_MAX).catch((error) => {
+    if (!(error instanceof ApiError && (error.status === 400 || error.status === 503))) throw error;
+  });
+  // The bars are not split if a stored field has too many values to be a log level, or if the server refuses that larger query.
+  const { rows, meta } = byLevel && !byLevel.hasMore ? byLevel : await run(search, `${events} | ${count}`, HISTOGRAM_ROWS_MAX);
   return { interval, span, partial: meta.partial === true, ...histogramBuckets(rows, interval, span.millis) };
 }
 
