@@ -50,7 +50,7 @@ public class LogRoutes {
                         MemoryPlan.ofThisProcess().bytesMax(MemoryUse.COORDINATOR_QUERIES),
                         lookups.getIfAvailable(),
                         embedder.getIfAvailable(() -> Embedder.OFF))
-                // This is the first level that release 0.7.0 lacks.
+                // READ_LEASES is the first format level that release 0.7.0 lacks.
                 .derivingLevelIf(() -> backend.obtain().isFinalized(FormatLevel.READ_LEASES));
     }
 

@@ -125,7 +125,7 @@ sealed interface ShardRequest {
         return out;
     }
 
-    /** The version itself says whether the level is derived. */
+    /** The protocol version determines whether {@code detected_level} is derived. */
     private static QueryEnvironment readEnvironment(String text, ValueInput in, long version) {
         QueryEnvironment sent = version < 3 ? QueryEnvironment.DEFAULT : readEnvironment(in);
         return version < QueryNotes.LEVEL_VERSION ? QueryParser.withStoredLevel(text, sent) : sent;
