@@ -38,7 +38,10 @@ final class FullCaches {
         this.data = data;
     }
 
-    /** Fills every node. The queries come last, because a write invalidates their results. */
+    /**
+     * Sends each request to every node, because a node reads its own replicas. The queries come
+     * last, because a write invalidates their results.
+     */
     void fill() throws IOException {
         for (int first = 0;
                 first < ROUNDS_MAX && least("field_indexes") < FIELD_INDEX_BYTES;
@@ -51,11 +54,15 @@ final class FullCaches {
             // The route /checkpoint would flush at once, but it pins the log for a day.
             await().atMost(Duration.ofMinutes(5))
                     .until(() -> shareBytes("vector_memtables").getMax() == 0);
-            names.forEach(this::searchText);
+            for (TrialNode node : nodes) names.forEach(name -> searchText(node, name));
         }
         for (int n = 0; n < ROUNDS_MAX && least("result_cache") < RESULT_BYTES; n++) {
             String query = "from main bytes>" + n + " | stats count by session, message | head 1";
-            nodes.get(n % nodes.size()).admin().postWithRetry("/api/v1/query", Map.of("q", query));
+            for (TrialNode node : nodes) {
+                // A large result is cached when it is requested for the second time.
+                node.admin().postWithRetry("/api/v1/query", Map.of("q", query));
+                node.admin().postWithRetry("/api/v1/query", Map.of("q", query));
+            }
         }
         System.out.printf(
                 "each node holds at least %d MiB of field indexes and %d MiB of results%n",
@@ -75,9 +82,8 @@ final class FullCaches {
                 Map.of());
     }
 
-    private void searchText(String name) {
-        nodes.getFirst()
-                .admin()
+    private void searchText(TrialNode node, String name) {
+        node.admin()
                 .callWithRetry(
                         "/text_search",
                         Map.of(
