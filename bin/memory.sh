@@ -93,6 +93,13 @@ young_options() { # USER_OPTIONS
   esac
 }
 
+# After glibc has freed one large block, it keeps freed blocks of up to 32 MiB until the next trim, in each of its arenas.
+# The memory plan counts them as free, and a small machine has no room for that. A fixed threshold unmaps them at once.
+# Larger machines keep the default, which spares large requests the page faults.
+configure_malloc() { # MEMORY_MB: unknown memory is 0
+  [ "$1" = 0 ] || [ "$1" -ge 1536 ] || export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
+}
+
 # The options of bin/lynse. Direct memory gets an eighth of the memory.
 memory_options() { # MEMORY_MB
   user_options=" ${LYNSE_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}"

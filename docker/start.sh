@@ -8,6 +8,7 @@ system=Linux
 # The JVM reads these variables first, so a size on the command line would override them.
 user_options=" ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}"
 memory=$(memory_mb)
+configure_malloc "$memory"
 heap=$(heap_mb "$memory" "$user_options")
 case $user_options in
   *-Xmx* | *-XX:MaxHeapSize=* | *-XX:MaxRAM* | *[[:space:]]@* | *-XX:VMOptionsFile=*) options='' ;;

@@ -339,6 +339,23 @@ class LauncherIT {
                 .startsWith("lynse.graph-memory=2 GB", "java", "@jvm.options");
     }
 
+    @ParameterizedTest(name = "{0} MB, set to {1}")
+    @CsvSource({"512,,131072", "1024,,131072", "1024,65536,65536", "2048,,default"})
+    void aSmallMachineReturnsFreedNativeMemoryAtOnce(long machineMb, String own, String threshold)
+            throws Exception {
+        setMachineMemory(machineMb);
+        String printThreshold = "echo \"${MALLOC_MMAP_THRESHOLD_:-default}\"";
+        script(jdk.resolve("bin/java"), printThreshold);
+        Map<String, String> variables =
+                own == null ? Map.of() : Map.of("MALLOC_MMAP_THRESHOLD_", own);
+
+        assertThat(run(home.resolve("bin/lynse"), variables, List.of("serve")).out)
+                .containsExactly(threshold);
+
+        script(path.resolve("java"), printThreshold);
+        assertThat(run(installImageScripts(), variables, List.of()).out).containsExactly(threshold);
+    }
+
     private Path installImageScripts() throws IOException {
         Files.copy(home.resolve("bin/memory.sh"), directory.resolve("memory.sh"));
         Path start = directory.resolve("start.sh");
