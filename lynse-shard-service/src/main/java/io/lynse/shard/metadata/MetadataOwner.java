@@ -645,6 +645,8 @@ public final class MetadataOwner implements AutoCloseable {
      */
     private OwnerReport restartGroupIfNeeded(RaftGroupId group, List<Owner> owners) {
         OwnerReport report = describe();
+        // The owner may have missed its removal, and no health check may have detected it yet.
+        if (report.getClosed() && !isRemoved(report)) removalDetector.check(report);
         boolean lostPeers =
                 !owners.isEmpty() && report.getOwnersCount() == 0 && !report.getRole().isEmpty();
         if (!lostPeers && (!report.getClosed() || !isRemoved(report))) return report;

@@ -36,16 +36,19 @@ final class RemovalDetector {
                 .name("metadata-dismissal")
                 .start(() -> {
                     try {
-                        if (peers.query(local).values().stream()
-                                .anyMatch(remote ->
-                                        remote.isPresent()
-                                                && confirmsRemoval(remote.get(), local))) {
-                            removed = true;
-                        }
+                        check(local);
                     } finally {
                         checking.set(false);
                     }
                 });
+    }
+
+    /** Queries the known owners, and waits for their replies. */
+    void check(OwnerReport local) {
+        if (peers.query(local).values().stream()
+                .anyMatch(remote -> remote.isPresent() && confirmsRemoval(remote.get(), local))) {
+            removed = true;
+        }
     }
 
     private static boolean confirmsRemoval(OwnerReport remote, OwnerReport local) {

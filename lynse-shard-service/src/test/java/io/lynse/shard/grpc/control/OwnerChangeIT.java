@@ -152,6 +152,24 @@ class OwnerChangeIT {
                         : null);
     }
 
+    @Test
+    void ownerThatMissedItsRemovalRejoinsBeforeAnyHealthCheck() throws Exception {
+        var nodes = cluster.form("a", "b", "c");
+        var leader = leader(nodes);
+        var others = nodes.stream().filter(node -> node != leader).toList();
+        var offline = others.getLast();
+        eventually(offline::readLocal);
+        offline.stop();
+        eventually(() -> leader.change(leader, others.getFirst()));
+        offline.start();
+        eventually(() -> offline.report().getClosed() ? true : null);
+
+        // A join is repeated, because a stalled owner may not confirm the removal in time.
+        eventually(() -> offline.join(List.of()).getClosed() ? null : true);
+
+        assertThat(leader.change(leader, others.getFirst(), offline).getOwnersList()).hasSize(3);
+    }
+
     /**
      * Ratis rejects a reconfiguration while another is in progress, including a new leader's first
      * configuration entry.
