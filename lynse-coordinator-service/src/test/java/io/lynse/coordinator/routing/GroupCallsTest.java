@@ -124,7 +124,8 @@ class GroupCallsTest {
                             calls.write(
                                     SG0,
                                     TIMEOUT,
-                                    Deadline.after(TIMEOUT.dividedBy(4)),
+                                    // The first attempt also loads the classes of the call.
+                                    Deadline.after(Duration.ofSeconds(5)),
                                     (node, fence, deadline) -> {
                                         throw new LynseException(
                                                 deadline.passed()
