@@ -39,8 +39,8 @@ record RuleState(
     static final int ALERTS_MAX = 100;
     static final int MISSED_WINDOWS_MAX = 2000;
 
-    /** Bounds the windows that a new leader evaluates again. */
     private static final long CHECKPOINT_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final int CHECKPOINT_WINDOWS = 60;
 
     /** The times of two nodes can differ slightly, although both use the agreed time. */
     private static final long CLOCK_SKEW_MILLIS_MAX = Duration.ofSeconds(10).toMillis();
@@ -307,8 +307,14 @@ record RuleState(
         return !Objects.equals(saved, stored.saved)
                 || !outbox.equals(stored.outbox)
                 || (failure == null) != (stored.failure == null)
-                || Math.abs(cursorMillis - stored.cursorMillis) >= CHECKPOINT_MILLIS
+                || Math.abs(cursorMillis - stored.cursorMillis) >= checkpointMillis()
                 || !phases().equals(stored.phases());
+    }
+
+    /** Bounds the windows that a new leader evaluates again before it reaches new events. */
+    private long checkpointMillis() {
+        if (saved == null) return CHECKPOINT_MILLIS;
+        return Math.min(CHECKPOINT_MILLIS, CHECKPOINT_WINDOWS * rule().intervalMillis());
     }
 
     private List<Alert> phases() {

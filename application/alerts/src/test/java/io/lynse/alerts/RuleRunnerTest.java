@@ -118,6 +118,26 @@ class RuleRunnerTest {
     }
 
     @Test
+    void aNewLeaderRepeatsFewWindowsOfARuleWithAShortInterval() throws Exception {
+        var options = new LogQlOptions("A", null, 0, 0, Map.of(), null);
+        store.put(
+                AlertRule.ofLogQl("r", "x", 1000, 0, 0, Map.of(), Map.of(), true, options),
+                0,
+                DEADLINE);
+        runUntil(590);
+        var ends = new HashSet<Long>();
+        hostsByEnd =
+                end -> {
+                    ends.add(end);
+                    return List.of();
+                };
+        failOverAt(590);
+        runUntil(700);
+        assertThat(ends).contains(590L, 699L);
+        assertThat(ends.stream().filter(end -> end < 590).count()).isLessThanOrEqualTo(60);
+    }
+
+    @Test
     void aBurstWithoutALeaderFiresAndStaysInAlertmanagerForItsDuration() throws Exception {
         define(0, 0, true);
         runUntil(5);

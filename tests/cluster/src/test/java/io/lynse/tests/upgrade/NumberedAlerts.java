@@ -25,6 +25,12 @@ final class NumberedAlerts {
     /** Each event seals its block, so that the rule reads the object store. */
     private static final String PADDING = "x".repeat(10_000);
 
+    /**
+     * The successor of a leader of release 0.7.0 evaluates up to ten minutes of windows again. With
+     * a shorter interval, a loaded machine needs minutes for that.
+     */
+    private static final String INTERVAL = "5s";
+
     private final RoundRobin client;
     private final Webhook webhook;
     private final List<String> names = new ArrayList<>();
@@ -50,7 +56,7 @@ final class NumberedAlerts {
         client.sendJson(
                 "PUT",
                 RULES + name,
-                RequestBodies.merge(rule, Map.of("interval", "1s", "delay", "1s")));
+                RequestBodies.merge(rule, Map.of("interval", INTERVAL, "delay", "1s")));
         names.add(name);
     }
 
