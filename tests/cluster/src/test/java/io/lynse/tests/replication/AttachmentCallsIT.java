@@ -142,7 +142,7 @@ class AttachmentCallsIT {
             ReplicationIT.awaitAllInSync(group);
             writeData(clients.at(primary.uri));
             assertData(clients.at(primary.uri));
-            assertData(clients.at(replica.uri));
+            RealGroup.retryWhileRefused(() -> assertData(clients.at(replica.uri)));
             awaitEqualChecksums(group, primary);
             assertFenced(clients.at(primary.uri));
 
@@ -161,7 +161,7 @@ class AttachmentCallsIT {
             assertThat(replica.engine().log().firstLsn())
                     .as("the log starts at the snapshot's checkpoint")
                     .isGreaterThan(new Lsn(1));
-            assertData(clients.at(replica.uri));
+            RealGroup.retryWhileRefused(() -> assertData(clients.at(replica.uri)));
             assertThat(replica.engine().vectorFields(COLLECTION)).containsExactly(IMAGE);
         }
     }

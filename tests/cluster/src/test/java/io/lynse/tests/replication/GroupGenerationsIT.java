@@ -292,11 +292,13 @@ class GroupGenerationsIT {
 
         var read = new ReadFence(RealGroup.ID, fence.epoch(), ReadFence.ReadConsistency.DEFAULT);
         for (RealNode member : first.nodes) {
-            assertFails(
-                    LynseError.Sealed.class,
-                    () -> clients.at(member.uri).describe(read, SOURCE.id(), false, deadline()));
-            assertThat(clients.at(member.uri).describe(read, TARGET.id(), false, deadline()).rows())
-                    .isEqualTo(calls.readChecksum(TARGETS.getFirst(), deadline()).rows());
+            ShardClient client = clients.at(member.uri);
+            Runnable readSource = () -> client.describe(read, SOURCE.id(), false, deadline());
+            assertFails(LynseError.Sealed.class, () -> RealGroup.retryWhileRefused(readSource));
+            long rows = calls.readChecksum(TARGETS.getFirst(), deadline()).rows();
+            RealGroup.retryWhileRefused(() ->
+                    assertThat(client.describe(read, TARGET.id(), false, deadline()).rows())
+                            .isEqualTo(rows));
         }
         assertTargetEqualsSource(ROWS - 3, 40);
     }

@@ -1,7 +1,11 @@
 package io.lynse.tests.replication;
 
+import static org.awaitility.Awaitility.await;
+
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
@@ -31,6 +35,7 @@ import io.lynse.wire.v1.EntryType;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -195,6 +200,24 @@ final class RealGroup implements AutoCloseable {
 
     static boolean hasApplied(RealNode node, Lsn lsn) {
         return node.engine().appliedLsn().compareTo(lsn) >= 0;
+    }
+
+    /**
+     * Runs reads of one member, and repeats them while it refuses with NotPrimary. A replica does
+     * so after a second without a message from its primary, which a pause of this JVM can cause. A
+     * coordinator would try another member. Any other failure is thrown at once.
+     */
+    static void retryWhileRefused(Runnable reads) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptionsMatching(thrown ->
+                        thrown instanceof LynseException refusal
+                                && refusal.error() instanceof LynseError.NotPrimary)
+                .until(() -> {
+                    reads.run();
+                    return true;
+                });
     }
 
     @Override

@@ -217,8 +217,9 @@ class SharedScansIT {
     @Test
     void aFailedRequestDoesNotFailTheOthers() throws IOException {
         ViewSearch good = request(FilteredRows.all(view()), Metric.IP, TEN, 1);
-        var late =
-                with(good, good.queries(), good.memory(), Deadline.after(Duration.ofSeconds(-1)));
+        // A caller that saw this deadline pass would leave the queue before the pass starts.
+        var passedOnThePool = new Deadline(1, () -> Thread.currentThread().isVirtual() ? 0 : 1);
+        var late = with(good, good.queries(), good.memory(), passedOnThePool);
         var breaksThePass = with(good, List.of(new float[1]), good.memory(), good.deadline());
         var none = new MemoryBudget("heap", 1);
         ViewSearch withFields =
