@@ -208,15 +208,19 @@ final class LocalServers implements AutoCloseable {
                 switch (product) {
                     case LYNSE -> launchLynse(node, heap, variables);
                     case QDRANT -> launchQdrant(node);
-                    case VICTORIALOGS ->
-                            new ServerProcess(
-                                    List.of(
-                                            program,
-                                            "-httpListenAddr=127.0.0.1:" + port(Port.HTTP, node),
-                                            "-storageDataPath=data"),
-                                    home(node),
-                                    Map.of());
+                    case VICTORIALOGS -> launchVictoriaLogs(node);
                 });
+    }
+
+    private ServerProcess launchVictoriaLogs(int node) throws IOException {
+        List<String> command =
+                List.of(
+                        program,
+                        "-httpListenAddr=127.0.0.1:" + port(Port.HTTP, node),
+                        "-storageDataPath=data",
+                        // This is Lynse's default. Concurrent long queries take more than 30 s.
+                        "-search.maxQueryDuration=5m");
+        return new ServerProcess(command, home(node), Map.of());
     }
 
     private ServerProcess launchLynse(
